@@ -381,7 +381,7 @@ class Log {
   // True if a sync will be due later even if nothing more is appended.
   bool awaits_sync() const;
 
-  // Returns a write-back for each MiB appended, otherwise null.
+  // Returns a write-back for each 4 MiB appended, otherwise null.
   std::optional<Writeback> begin_writeback();
 
   // Compaction, see cleaner.h. Below this offset superseded records are removed, and tombstones and markers

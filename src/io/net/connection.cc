@@ -193,10 +193,10 @@ void Connection::on_readable() {
   iovec pieces[2];
   size_t count = 0;
   size_t room = 0;
-  if (partial_ && partial_wanted_ != 0) {
+  if (partial_ && partial_filled_ >= kSmall) {
     room = std::min(partial_->size(), partial_wanted_) - partial_filled_;
     pieces[count++] = {partial_->data() + partial_filled_, room};
-  } else if (partial_) {
+  } else if (partial_) {  // a short beginning moves to the chunk, so that one call reads all that follows
     in_chunk = partial_filled_;
     std::memcpy(unused.data(), partial_->data(), in_chunk);
     partial_.reset();

@@ -294,22 +294,24 @@ TEST_F(LogLifecycleTest, Sync_MovesRecoveryPoint_UnlessTruncatedMeanwhile) {
   EXPECT_EQ(log_->recovery_point(), 4);
 }
 
-TEST_F(LogLifecycleTest, Writeback_EveryMebibyte_OfWhatIsNewOnly) {
-  config_.max_message_bytes = 4 << 20;
+TEST_F(LogLifecycleTest, Writeback_InWholeSteps_OfWhatIsNewOnly) {
+  constexpr uint64_t kStep = 4 << 20;
+  config_.max_message_bytes = 16 << 20;
   open();
   const auto fill_bytes = [&](size_t size) { ASSERT_TRUE(append(*log_, make_batch({.value_size = size}))); };
-  fill_bytes(900'000);
+  fill_bytes(3'000'000);
   EXPECT_FALSE(log_->begin_writeback());
-  fill_bytes(900'000);
+  fill_bytes(3'000'000);
   const auto first = log_->begin_writeback();
   ASSERT_TRUE(first);
   EXPECT_EQ(first->position, 0);
-  EXPECT_GT(first->size, 1'800'000);
+  EXPECT_EQ(first->size, kStep);
   EXPECT_FALSE(log_->begin_writeback());
-  fill_bytes(1'200'000);
+  fill_bytes(7'000'000);
   const auto second = log_->begin_writeback();
   ASSERT_TRUE(second);
-  EXPECT_EQ(second->position, first->size);
+  EXPECT_EQ(second->position, kStep);
+  EXPECT_EQ(second->size, 2 * kStep);
 }
 
 TEST_F(LogLifecycleTest, SyncDue_ByMessagesTimeAndRoll) {

@@ -58,6 +58,18 @@ TEST_F(LogReadTest, Newest_AreTheBytesOfTheFile_OrNothing) {
   EXPECT_TRUE(log_->read_newest({log_->end_offset() - 3, 500}, log_->end_offset()).empty());
 }
 
+TEST_F(LogReadTest, Newest_HaveAllOfTheLastWrite) {
+  log_->set_config(LogConfig{});
+  log_->keep_newest(true);
+  for (int write = 0; write < 20; ++write) {
+    const Offset from = log_->end_offset();
+    std::vector batches(5, make_batch({.value_size = 1100}));
+    for (auto& batch : batches) ASSERT_TRUE(log_->append(batch, LeaderEpoch{0}, AppendOrigin::kClient, kNow));
+    ASSERT_TRUE(log_->write_staged());
+    EXPECT_EQ(log_->read_newest({from, 1 << 20}, log_->end_offset()).size(), 5 * batches[0].size()) << write;
+  }
+}
+
 TEST_F(LogReadTest, MaxBytes_SmallerThanFirstBatch_NothingUnlessAskedForOne) {
   fill(2);
   EXPECT_TRUE(read(*log_, {0, 10, Isolation::kLogEnd, false}, 6)->bytes.empty());

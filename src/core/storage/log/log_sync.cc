@@ -8,7 +8,7 @@ namespace tributary::storage {
 
 namespace {
 
-constexpr uint64_t kWritebackStep = 1 << 20;
+constexpr uint64_t kWritebackStep = 4 << 20;
 
 }  // namespace
 
@@ -90,9 +90,10 @@ Status Log::Impl::sync_done(const SyncTicket& ticket) {
   return {};
 }
 
+// It ends at a whole step, so that the next append changes no page that is being written.
 std::optional<Writeback> Log::Impl::begin_writeback() {
-  const uint64_t begin = active->written_back, end = active->size;
-  if (end - begin < kWritebackStep) return std::nullopt;
+  const uint64_t begin = active->written_back, end = active->size - active->size % kWritebackStep;
+  if (end <= begin) return std::nullopt;
   active->written_back = end;
   return Writeback{active->log, begin, end - begin};
 }

@@ -35,6 +35,15 @@ class Stopwatch {
   int64_t start_;
 };
 
+// Batches that were written together are read together, so the copy has all of them or none.
+void add_to_newest(ActiveSegment& segment, std::span<const StagedBatch> group, uint64_t bytes) {
+  constexpr size_t kMostBytes = 16 << 10;
+  std::vector<uint8_t>& newest = segment.newest;
+  if (newest.size() + bytes > kMostBytes) newest.clear();
+  if (bytes > kMostBytes) return;
+  for (const StagedBatch& batch : group) newest.insert(newest.end(), batch.bytes.begin(), batch.bytes.end());
+}
+
 }  // namespace
 
 Status Log::Impl::write_staged() {
@@ -197,10 +206,10 @@ void Log::Impl::commit_group(size_t first, size_t count) {
   uint64_t bytes = 0;
   for (size_t i = first; i < first + count; ++i) {
     active->note_batch(staged[i].header, config.index_interval_bytes);
-    if (keeps_newest) active->add_to_newest(staged[i].bytes);
     bytes += staged[i].bytes.size();
     last_now = std::max(last_now, staged[i].now);
   }
+  if (keeps_newest) add_to_newest(*active, std::span(staged).subspan(first, count), bytes);
   end_offset = staged[first + count - 1].header.last_offset + 1;
   touched = true;
   if (unsynced_since < 0) unsynced_since = last_now;

@@ -27,12 +27,6 @@ void ActiveSegment::note_batch(const BatchHeader& header, int32_t index_interval
   bytes_since_entry += header.size;
 }
 
-void ActiveSegment::add_to_newest(ByteView batch) {
-  constexpr size_t kMostBytes = 16 << 10;
-  if (newest.size() + batch.size() > kMostBytes) newest.clear();
-  if (batch.size() <= kMostBytes) newest.insert(newest.end(), batch.begin(), batch.end());
-}
-
 bool ActiveSegment::should_roll(const LogConfig& config, const RollQuestion& next) const {
   if (size == 0) return !fits(next.last_offset);
   const auto limit = static_cast<uint64_t>(std::min<int64_t>(config.segment_bytes, INT32_MAX));

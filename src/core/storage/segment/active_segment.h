@@ -56,7 +56,6 @@ class ActiveSegment {
 
   // Updates indexes and timestamps for a batch that was written at the end of the file.
   void note_batch(const BatchHeader& header, int32_t index_interval);
-  void add_to_newest(ByteView batch);
   bool should_roll(const LogConfig& config, const RollQuestion& next) const;
   // Returns the place of a recently appended batch that begins exactly at `offset`, otherwise null.
   std::optional<BatchPlace> recent(Offset offset) const;

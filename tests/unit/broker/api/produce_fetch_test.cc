@@ -113,6 +113,23 @@ TEST_P(ProduceFetch, Frame_OfSeveralMegabytes_IsServedWithWhatFollowsIt) {
   EXPECT_THAT(fetch_offsets(client, topic, {.partition_max_bytes = 8 << 20}), ElementsAre(0, 1));
 }
 
+// Each response shows that the broker has read the beginning of the next frame.
+TEST_P(ProduceFetch, LargeFrames_CutAnywhere_AreServed) {
+  RunningBroker broker(with());
+  Client client = broker.client();
+  const Topic topic = create_topic(client, "t");
+  Offset next = 0;
+  for (const size_t cut : {1U, 4U, 700U, 16'383U, 16'384U, 16'385U, 100'000U}) {
+    auto first = client.frame(produce_request(topic, 0, make_batch()), 12);
+    const auto large = client.frame(produce_request(topic, 0, make_batch({.value_size = 400'000})), 12);
+    first.insert(first.end(), large.begin(), large.begin() + static_cast<ptrdiff_t>(cut));
+    ASSERT_TRUE(client.send_raw(first));
+    EXPECT_EQ(outcome_of(client.receive<wire::ProduceResponse>(12)).base_offset, next++) << cut;
+    ASSERT_TRUE(client.send_raw(ByteView(large).subspan(cut)));
+    EXPECT_EQ(outcome_of(client.receive<wire::ProduceResponse>(12)).base_offset, next++) << cut;
+  }
+}
+
 TEST_P(ProduceFetch, AcksNone_NoAnswerIsSentAndTheRecordsAreThere) {
   RunningBroker broker(with());
   Client client = broker.client();
