@@ -48,6 +48,8 @@ def flood(acks: int) -> Callable:
         peak = max(rate_of(cluster.loadgen("produce", seconds=seconds / 3, connections=count, depth=depth, **load))
                    for count, depth in ((4, 16), (32, 16), (200, 5), (200, 32)))
         seconds_to_health(cluster)
+        if not cluster.quick:
+            machine.touch_memory(6 << 30)  # the peak had such pages, too
         before, most_kb = logged(cluster, *TROUBLES), 0
         light = cluster.loadgen_started("produce", topic="light", partitions=12, rate=20, seconds=2 * seconds, acks=-1)
         with cluster.loadgen_started("produce", rate=3 * peak, seconds=seconds, connections=200, **load) as heavy:

@@ -29,6 +29,7 @@ def partitions(broker: Broker, count: int) -> float:
     options = {"topic": f"bench-{count}", "partitions": count, "batch_bytes": 1200}
     broker.loadgen("create", topic=options["topic"], partitions=count)
     broker.loadgen("produce", partitions_per_request=50, requests=count // 50 * 2, **options)  # makes their files
+    machine.touch_memory(1 << 30)  # the host has taken free pages back while the partitions were created
     return per_million(broker.measured("produce", depth=5, requests=amount(broker, 100_000, 0), **options))[MILLION]
 
 

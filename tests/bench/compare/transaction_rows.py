@@ -22,6 +22,7 @@ BENCH = pathlib.Path(__file__).resolve().parents[1]
 FIND_COORDINATOR, INIT_PRODUCER_ID, CONSUMER_GROUP_HEARTBEAT = 10, 22, 68
 GROUP, TRANSACTION = 0, 1
 HEARTBEAT_SECONDS = 5  # the default of both brokers
+PRODUCERS, EQUAL_RATE = 4, 20  # transactions a second; three JVMs on two cores have to sustain it
 Figures = dict[str, float]
 
 
@@ -64,14 +65,26 @@ def transactions(cluster: Quorum) -> Figures:
     def commits() -> list[tuple[str, int, int]]:
         lines = [line.split() for line in output.read_text().split("\n")[:-1] if line.startswith("bench-")]
         return [(name, int(began), int(ended)) for name, began, ended in lines]
-    command = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{jars}/*", BENCH / "TransactionLoad.java", brokers, "4"]
-    with output.open("w") as file, subprocess.Popen(command, stdout=file) as load:
+
+    def run(interval_ms: int, seconds: float) -> tuple[float, list[float]]:
+        """Returns the CPU-ms of a transaction, and the ms that each has taken."""
+        print(interval_ms, file=load.stdin, flush=True)
+        with cluster.meter() as used:
+            first = time.monotonic_ns()
+            time.sleep(seconds)
+            last = time.monotonic_ns()
+        took = [(ended - began) / 1e6 for _, began, ended in commits() if first < ended <= last]
+        return used["cpu_seconds"] * 1000 / len(took), took
+    command = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{jars}/*", BENCH / "TransactionLoad.java", brokers,
+               str(PRODUCERS)]
+    with output.open("w") as file, subprocess.Popen(command, stdin=subprocess.PIPE, stdout=file, text=True) as load:
         try:
             until("a transaction is committed", commits)
-            time.sleep(amount(cluster, 5, 60))
-            first, cpu = time.monotonic_ns(), cluster.cpu_seconds()
-            time.sleep(amount(cluster, 10, 20))
-            last, cpu = time.monotonic_ns(), cluster.cpu_seconds() - cpu
+            time.sleep(amount(cluster, 5, 120))
+            seconds = amount(cluster, 10, 20)
+            paced_ms, paced = run(1000 * PRODUCERS // EQUAL_RATE, seconds)
+            cpu_ms, took = run(0, seconds)
+            last = time.monotonic_ns()
             victim = str(coordinator_of(cluster, "bench-0", TRANSACTION))
             cluster.crash(victim)
             killed = time.monotonic_ns()
@@ -79,10 +92,9 @@ def transactions(cluster: Quorum) -> Figures:
             until("commits go on", lambda: any(name == "bench-0" and began > killed for name, began, _ in commits()))
         finally:
             load.kill()
-    took = [(ended - began) / 1e6 for _, began, ended in commits() if first < ended <= last]
     stall = max(ended - began for name, began, ended in commits() if name == "bench-0" and ended > last)
-    return {"cpu_ms": cpu * 1000 / len(took), "p50": statistics.median(took), "p99": sorted(took)[len(took) * 99 // 100],
-            "stall": stall / 1e9}
+    return {"cpu_ms": cpu_ms, "p50": statistics.median(took), "p99": sorted(took)[len(took) * 99 // 100], "stall": stall / 1e9,
+            "paced_cpu_ms": paced_ms, "sustained": len(paced) / seconds}
 
 
 def initialized(broker: Broker, numbers: range) -> bool:
@@ -182,6 +194,7 @@ def large_group(broker: Broker) -> Figures:
 TRANSACTION_ROWS = [
     Row("transactions", "three brokers: transactions of ten records and an offset", transactions,
         [Figure("cpu_ms", "CPU-ms", 0.25), Figure("p50", "ms p50", 0.5), Figure("p99", "ms p99", 0.3),
+         Figure("paced_cpu_ms", f"CPU-ms at {EQUAL_RATE}/s", 0.2), Figure("sustained", f"a second of these {EQUAL_RATE}"),
          Figure("stall", "s when the coordinator is killed", absolute=1)], kind=Quorum, pin=False),
     Row("start-ids", "start to first InitProducerId, 100,000 transactional ids", restart_with_ids, [Figure("seconds", "s", absolute=0.5)],
         pin=False),
