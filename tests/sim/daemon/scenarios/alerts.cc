@@ -13,13 +13,25 @@ class Prometheus {
   // All is well at first.
   Prometheus(Site& site, Ids nodes) : targets(std::move(nodes)), site_(site) { is_silent(); }
 
-  void is_silent() const { scrape(20, Words{}); }
+  void is_silent() const {
+    os::sleep(15 * kSecond);
+    if (targets.size() > 1) wait_for_metadata_record();
+    scrape(20, Words{}, 0);
+  }
   void fires(const Words& alerts, int minutes = 7) const { scrape(minutes, alerts); }  // others may fire, too
   void scrapes_for_a_minute() const { scrape(1, nullptr, 0); }
 
   Ids targets;
 
  private:
+  // If a record were on its way to a voter during a scrape, that voter would seem behind for minutes.
+  void wait_for_metadata_record() const {
+    const auto log_end = [&] { return site_.metric(targets[0], "kafka_server_raft_metrics_log_end_offset"); };
+    const double before = log_end();
+    for (int step = 0; step < 100 && log_end() == before; ++step) os::sleep(10 * kMillisecond);
+    os::sleep(50 * kMillisecond);
+  }
+
   void scrape(int minutes, const Json& firing, Nanos after = 15 * kSecond) const {
     os::sleep(after);
     Json pages = Json::object(), clocks = Json::object();
