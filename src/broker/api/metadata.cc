@@ -319,7 +319,8 @@ void create_missing(Services& services, const std::vector<std::string>& names,
       });
 }
 
-// Waits until the leaders are known: a client that gets a dead leader may not ask again for a second.
+// Waits until the leaders are known: a client that gets a dead leader may not ask again for a second, and
+// librdkafka may stay with an old leader that it gets between two answers with the new one.
 void answer_with_leaders(RequestPtr request, const wire::MetadataRequest& message) {
   ShardReplicas& replicas = request->shard().replicas();
   replicas.when_leaders_are_known([request = std::move(request), asked = wire::MetadataRequest(message)] {

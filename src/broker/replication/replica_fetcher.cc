@@ -101,6 +101,8 @@ void ReplicaFetcher::fetched(const Key& key, Partition& partition,
   const size_t bytes = part.records ? part.records->size() : 0;
   partition.on_followed(bytes);
   throttled_.erase(key);
+  if (part.error_code == wire::ErrorCode::kFencedLeaderEpoch)
+    last_fenced_ = {key, partition.leader_epoch(), shard_.replicas().now_ms()};
   if (part.error_code != wire::ErrorCode::kNone) return;
   Shard& owner = owner_of(key);
   if (const auto before = beginnings_.find(key);
@@ -126,6 +128,15 @@ int64_t ReplicaFetcher::max_lag() const {
   int64_t most = 0;
   for (const auto& [key, lag] : lags_) most = std::max(most, lag);
   return most;
+}
+
+std::optional<int64_t> ReplicaFetcher::behind_since_ms(const control::Image& image) const {
+  const control::TopicPtr topic = last_fenced_ ? image.find_topic(last_fenced_->key.topic_id) : nullptr;
+  if (!topic) return std::nullopt;
+  const auto index = static_cast<size_t>(last_fenced_->key.partition);
+  const bool is_behind =
+      index < topic->partitions.size() && topic->partitions[index].leader_epoch == last_fenced_->epoch;
+  return is_behind ? std::optional(last_fenced_->time_ms) : std::nullopt;
 }
 
 bool ReplicaFetcher::held_back(const Key& key, const Partition& partition) const {

@@ -20,6 +20,8 @@ class ReplicaFetcher final : public PeerFetch {
   void add(replica::Partition& partition);
   void remove(replica::Partition& partition);
   int64_t max_lag() const;  // in records
+  // Returns since when this broker knows that the leader has newer metadata than `image`, or null.
+  std::optional<int64_t> behind_since_ms(const control::Image& image) const;
 
  private:
   Result<Endpoint> where() const override;
@@ -42,7 +44,14 @@ class ReplicaFetcher final : public PeerFetch {
   void checkpoint(const Key& key, const replica::Partition& partition,
                   std::function<void(const Status&)> then);
 
+  struct FencedFetch {
+    Key key;
+    LeaderEpoch epoch;
+    int64_t time_ms;
+  };
+
   const NodeId leader_;
+  std::optional<FencedFetch> last_fenced_;
   std::map<Key, TruncationQueue::Beginning> beginnings_;  // of logs that the leader has not answered for
   std::map<Key, int64_t> lags_;                           // of those that had not caught up at the last fetch
   std::set<Key> throttled_;                               // those of them whose rate was used up

@@ -275,17 +275,18 @@ void ShardReplicas::when_leaders_are_known(std::function<void()> then) {
 void ShardReplicas::look_at_leaders() {
   next_look_.cancel();
   std::ranges::move(std::exchange(asking_for_leaders_, {}), std::back_inserter(awaiting_leaders_));
-  if (!has_just_lost_a_leader(*shard_.image())) return end_wait();
+  if (!expects_new_leaders(*shard_.image())) return end_wait();
   if (!end_of_wait_.armed()) end_of_wait_ = shard_.timers().after(kElection, [this] { end_wait(); });
 }
 
 // Skips brokers that have ended according to the metadata: they lead nothing any more.
-bool ShardReplicas::has_just_lost_a_leader(const control::Image& image) {
+bool ShardReplicas::expects_new_leaders(const control::Image& image) {
   sockets_.clear();
   for (const auto& [leader, link] : fetching().links_) {
     if (const auto broker = image.find_broker(leader); !broker || !broker->active()) continue;
-    const auto since = link->failing_since_ms();
-    if (since && std::chrono::milliseconds(now_ms() - *since) < kElection) return true;
+    for (const auto since : {link->failing_since_ms(), link->behind_since_ms(image)}) {
+      if (since && std::chrono::milliseconds(now_ms() - *since) < kElection) return true;
+    }
     if (link->handle() >= 0) sockets_.push_back({link->handle(), POLLRDHUP, 0});
   }
   return !sockets_.empty() && ::poll(sockets_.data(), sockets_.size(), 0) > 0;
@@ -297,7 +298,7 @@ void ShardReplicas::end_wait() {
 }
 
 void ShardReplicas::on_image(const control::ImagePtr&, const control::ImagePtr& now) {
-  if (awaiting_leaders_.empty() || has_just_lost_a_leader(*now)) return;
+  if (awaiting_leaders_.empty() || expects_new_leaders(*now)) return;
   shard_.schedule([this] { end_wait(); });  // the shard will have the image then
 }
 

@@ -82,7 +82,8 @@ class ShardReplicas final : public ReplicaRoles {
   void propose_isr(replica::Partition& partition, const replica::IsrProposal& proposal) override;
 
   // Runs `then` when this broker knows the leaders: at once if it follows no broker, otherwise a moment
-  // later. If the connection to a leader has just broken, waits for new metadata, but only for a short time.
+  // later. If the connection to a leader has just broken, or a leader has fenced a fetch, waits for new
+  // metadata, but only for a short time.
   void when_leaders_are_known(std::function<void()> then);
 
   void find_producers(const replica::Partition& partition, Offset start, const FoundProducers& done) {
@@ -107,7 +108,7 @@ class ShardReplicas final : public ReplicaRoles {
   void say_role(const replica::Partition& partition);
   void check_isrs();
   void check_invariants() const;
-  bool has_just_lost_a_leader(const control::Image& image);
+  bool expects_new_leaders(const control::Image& image);
   void look_at_leaders();
   void end_wait();
 
