@@ -1463,7 +1463,7 @@ components:
         offset: {$ref: '#/components/schemas/Int64', description: 'Where to begin in each partition, inclusive.'}
         from: {$ref: '#/components/schemas/Time'}
         to: {$ref: '#/components/schemas/Time'}
-        filter: {type: string, description: See guides/links.md#filters.}
+        filter: {type: string, description: See guides/console.md#search.}
         read_committed: {type: boolean, default: true}
         cursor: {type: string, description: 'From the previous answer, which had the same other options.'}
     Search:
@@ -1521,10 +1521,11 @@ components:
     SearchResult:
       description: The counts are those of this call.
       type: object
-      required: [records, matched, scanned_records, scanned_bytes, unparsable, remaining, uncounted_partitions, stopped, cursor, unscanned, dead_letters]
+      required: [records, matched, filter, scanned_records, scanned_bytes, unparsable, remaining, uncounted_partitions, stopped, cursor, unscanned, dead_letters]
       properties:
         records: {type: array, items: {$ref: '#/components/schemas/Record'}}
         matched: {type: integer}
+        filter: {type: string, description: 'The filter as it was read, in the language of links; or empty.'}
         scanned_records: {type: integer}
         scanned_bytes: {type: integer}
         unparsable: {type: integer, description: 'Values that the filter needed as JSON, and that were not.'}

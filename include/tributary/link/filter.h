@@ -14,6 +14,7 @@
 //   header("name")           the last header of that name, a text
 //   json("/a/b/0")           a field of the value read as JSON (RFC 6901)
 //   timestamp, partition     numbers: milliseconds, and the source's partition
+//   contains("text")         in the key, the value or a header, in any case; a number also as 4 or 8 bytes
 //   sample(n)                one record in n, by its source partition and offset
 //   "text" 12 -4.5 true      constants; in texts \" and \\ stand for " and \.
 //

@@ -37,4 +37,11 @@ Json to_json(const Record& record);
 // Returns a line of JSON with a whole record, as `tributary consume` prints it and as exports have it.
 std::string to_json_line(std::string_view topic, const Record& record);
 
+struct RecordOfTopic {
+  std::string topic;
+  Record record;
+};
+// Reads such a line. It must have a value. Without the others, the topic is empty and the numbers are -1.
+Result<RecordOfTopic> from_json_line(std::string_view line);
+
 }  // namespace tributary::ops

@@ -21,7 +21,7 @@ struct SearchOptions {
   std::vector<int32_t> partitions = {};  // empty: all
   Offset offset = -1;                    // of the first record to look at; -1: none
   std::string from = {}, until = {};     // span of time, as in a replay
-  std::string filter = {};
+  std::string filter = {};               // see typed_filter.h
   int32_t limit = 50;
   // Waits for new records. If more arrive than a call can take, the older ones are left out.
   bool tail = false;
@@ -53,6 +53,7 @@ struct SearchResult {
   std::vector<int32_t> uncounted;  // partitions that are left, too, but whose offsets are not known
   ScanStop stopped = ScanStop::kEnd;
   std::string cursor;  // empty at the end
+  std::string filter;  // in the language of links
 };
 
 Result<SearchResult> search_records(Session& session, const SearchOptions& options);

@@ -31,6 +31,24 @@ FilterValue last_header(const wire::RecordView& record, std::string_view name) {
   return found;
 }
 
+// As Java's serializers write integers and longs.
+bool is_binary_number(ByteView bytes, const FilterValue& number) {
+  if (bytes.size() == sizeof(int32_t)) return equal(int64_t{load_be<int32_t>(bytes.data())}, number);
+  return bytes.size() == sizeof(int64_t) && equal(load_be<int64_t>(bytes.data()), number);
+}
+
+bool is_in_record(const Condition& wanted, const wire::RecordView& record) {
+  const auto is_in = [&](const std::optional<ByteView>& bytes) {
+    return bytes && (re2::RE2::PartialMatch({text_of(*bytes).data(), bytes->size()}, *wanted.regex) ||
+                     is_binary_number(*bytes, wanted.right.constant));
+  };
+  if (is_in(record.key) || is_in(record.value)) return true;
+  if (record.header_count == 0) return false;
+  return std::ranges::any_of(
+      wire::decode_headers(record).value_or(std::vector<wire::Header>()),
+      [&](const wire::Header& header) { return is_in(as_bytes(header.key)) || is_in(header.value); });
+}
+
 FilterValue value_of(const simdjson::dom::element& element) {
   switch (element.type()) {
     case simdjson::dom::element_type::BOOL:
@@ -90,6 +108,8 @@ class Evaluation {
         return !holds(condition.parts.front());
       case Test::kSample:
         return sampled() % condition.one_in == 0;
+      case Test::kContains:
+        return is_in_record(condition, *record_.record);
       default:
         return compare_field(condition);
     }

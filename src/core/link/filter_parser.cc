@@ -1,4 +1,5 @@
 #include "filter_parser.h"
+#include "tributary/base/parse_number.h"
 
 #include <fmt/format.h>
 
@@ -39,6 +40,14 @@ char kind_of(const Operand& operand) {
 std::string shown(const Token& token) {
   if (token.kind == TokenKind::kEnd) return "the end of the filter";
   return fmt::format("'{}'", token.text);
+}
+
+Result<std::unique_ptr<const re2::RE2>> compile_regex(const std::string& pattern, re2::RE2::Options options,
+                                                      size_t column) {
+  options.set_max_mem(kRegexMemory);
+  auto regex = std::make_unique<const re2::RE2>(pattern, options);
+  if (regex->ok()) return regex;
+  return filter_fault(column, fmt::format("invalid regular expression: {}", regex->error()));
 }
 
 }  // namespace
@@ -101,6 +110,7 @@ Result<Condition> FilterParser::negation() {
 
 Result<Condition> FilterParser::primary() {
   if (at("sample")) return sample();
+  if (at("contains")) return contains();
   if (at("(")) {
     if (++depth_ > kDeepest) return filter_fault(token_.column, "it is nested too deeply");
     TRIBUTARY_TRY(advance());
@@ -125,6 +135,19 @@ Result<Condition> FilterParser::sample() {
   Condition condition;
   condition.test = Test::kSample;
   condition.one_in = static_cast<uint64_t>(*one_in);
+  return condition;
+}
+
+Result<Condition> FilterParser::contains() {
+  const size_t column = token_.column;
+  Condition condition;
+  condition.test = Test::kContains;
+  TRIBUTARY_ASSIGN(condition.right, named(Source::kConstant));
+  if (const auto number = parse_number<int64_t>(condition.right.name)) condition.right.constant = *number;
+  re2::RE2::Options options(re2::RE2::Quiet);
+  options.set_literal(true);
+  options.set_case_sensitive(false);
+  TRIBUTARY_ASSIGN(condition.regex, compile_regex(condition.right.name, options, column));
   return condition;
 }
 
@@ -188,15 +211,10 @@ Result<Condition> FilterParser::matches(Operand left) {
   const size_t column = token_.column;
   TRIBUTARY_ASSIGN(const Operand pattern, operand());
   if (!pattern.is_text_constant()) return filter_fault(column, "=~ needs a regular expression in quotes");
-  re2::RE2::Options options(re2::RE2::Quiet);
-  options.set_max_mem(kRegexMemory);
-  auto regex = std::make_unique<re2::RE2>(pattern.name, options);
-  if (!regex->ok())
-    return filter_fault(column, fmt::format("invalid regular expression: {}", regex->error()));
   Condition condition;
   condition.test = Test::kMatches;
   condition.left = std::move(left);
-  condition.regex = std::move(regex);
+  TRIBUTARY_ASSIGN(condition.regex, compile_regex(pattern.name, re2::RE2::Quiet, column));
   return condition;
 }
 

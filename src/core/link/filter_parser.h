@@ -20,6 +20,7 @@ class FilterParser {
   Result<Condition> negation();
   Result<Condition> primary();
   Result<Condition> sample();
+  Result<Condition> contains();
   Result<Condition> comparison(Operand left);
   Result<Condition> ordered(Test test, Operand left);
   Result<Condition> one_of(Operand left);

@@ -39,6 +39,7 @@ enum class Test {
   kStartsWith,
   kExists,
   kSample,
+  kContains,  // `regex` somewhere in the record, or the number `right` in binary
 };
 
 struct Condition {

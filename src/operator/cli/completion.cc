@@ -51,6 +51,8 @@ struct Position {
   const CLI::Option* awaiting;               // the option whose value comes next; null if none
   std::map<std::string, std::string> given;  // the values of the options of every command, by name
   std::string wrong;                         // the first word that should be a verb but is not
+  size_t wrong_index = 0;
+  std::vector<size_t> unknown_options = {};
 };
 
 bool has_verbs(const CLI::App& app) {
@@ -69,7 +71,7 @@ std::vector<std::string> verbs_of(const CLI::App& app) {
 // Follows all words but the last.
 Position walk(const CLI::App& program, const std::vector<std::string>& words) {
   Position at{&program, nullptr, {}, {}};
-  for (size_t i = 0; i + 1 < words.size(); ++i) {
+  for (size_t i = 0; i + 1 < words.size() && (at.awaiting != nullptr || words[i] != "--"); ++i) {
     const std::string& word = words[i];
     if (at.awaiting != nullptr) {
       if (program.get_option_no_throw(words[i - 1]) == at.awaiting) at.given[at.awaiting->get_name()] = word;
@@ -78,10 +80,13 @@ Position walk(const CLI::App& program, const std::vector<std::string>& words) {
       const CLI::Option* option = find_option(*at.command, word);
       if (option != nullptr && takes_value(*option)) at.awaiting = option;
       if (word == "--tls") at.given[word] = "yes";
+      if (find_option(*at.command, word.substr(0, word.find('='))) == nullptr)
+        at.unknown_options.push_back(i);
     } else if (const CLI::App* sub = find_command(*at.command, word)) {
       at.command = sub;
     } else if (at.wrong.empty() && has_verbs(*at.command)) {
       at.wrong = word;
+      at.wrong_index = i;
     }
   }
   return at;
@@ -158,7 +163,12 @@ WrongVerb find_wrong_verb(const CLI::App& program, const std::vector<std::string
     if (!command.empty()) command.insert(0, 1, ' ');
     command.insert(0, app->get_name());
   }
-  return {at.wrong, verbs_of(*at.command), std::move(command)};
+  return {at.wrong, at.wrong_index, verbs_of(*at.command), std::move(command)};
+}
+
+std::vector<size_t> find_unknown_options(const CLI::App& program, std::vector<std::string> words) {
+  words.emplace_back();
+  return walk(program, words).unknown_options;
 }
 
 std::string_view completion_script(std::string_view shell) {

@@ -26,10 +26,13 @@ Completion complete(const CLI::App& program, const std::vector<std::string>& wor
 // Describes the first word that should be a verb but is not.
 struct WrongVerb {
   std::string word;                // empty if all verbs are valid
+  size_t index = 0;                // among the words
   std::vector<std::string> verbs;  // valid in its place
   std::string command;             // the command up to there, as it was typed
 };
 WrongVerb find_wrong_verb(const CLI::App& program, const std::vector<std::string>& words);
+// Returns their places among the words. Values of options are not taken for options.
+std::vector<size_t> find_unknown_options(const CLI::App& program, std::vector<std::string> words);
 
 // Returns the script for bash, zsh or fish.
 std::string_view completion_script(std::string_view shell);

@@ -30,9 +30,9 @@ void refuse_repeats(const CLI::App& command) {
 }  // namespace
 
 // CLI11 refuses most repeats itself, but in words that do not say what is wrong.
-void parse_command_line(CLI::App& program, int argc, const char* const* argv) {
+void parse_command_line(CLI::App& program, const std::vector<std::string>& words) {
   try {
-    program.parse(argc, argv);
+    program.parse(std::vector<std::string>(words.rbegin(), words.rend()));
   } catch (const CLI::ArgumentMismatch&) {
     refuse_repeats(program);
     throw;

@@ -4,7 +4,7 @@
 
 namespace tributary::cli {
 
-// Throws as CLI::App::parse() does.
-void parse_command_line(CLI::App& program, int argc, const char* const* argv);
+// The words do not include the name of the program. Throws as CLI::App::parse() does.
+void parse_command_line(CLI::App& program, const std::vector<std::string>& words);
 
 }  // namespace tributary::cli

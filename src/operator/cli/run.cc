@@ -8,6 +8,7 @@
 #include "completion.h"
 #include "program.h"
 #include "repeats.h"
+#include "spellings.h"
 #include "tributary/base/streams.h"
 #include "tributary/base/text.h"
 #include "tributary/client/interrupt.h"
@@ -83,6 +84,7 @@ std::string explain(const CLI::App& program, const CLI::ParseError& error,
   if (!wrong.word.empty()) text = fmt::format("unknown command '{}'", wrong.word);
   if (const auto other = nearest(wrong.word, wrong.verbs))
     text += fmt::format("; did you mean '{}'?", *other);
+  if (std::string own = own_spelling(program, words); !own.empty()) text = std::move(own);
   return fmt::format("{}\nsee '{} --help'", text, wrong.command);
 }
 
@@ -115,11 +117,12 @@ int run(int argc, char** argv) {
   if (argc > 1 && kCompleteVerb == argv[1]) {
     return run_completion(*program, session, std::vector<std::string>(argv + 2, argv + argc));
   }
+  const std::vector<std::string> words = respell(*program, {argv + 1, argv + argc});
   try {
-    parse_command_line(*program, argc, argv);
+    parse_command_line(*program, words);
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return print_help(*program, error, session.out);
-    print_error(fmt::format("tributary: {}\n", explain(*program, error, {argv + 1, argv + argc})));
+    print_error(fmt::format("tributary: {}\n", explain(*program, error, words)));
     return kExitUsage;
   }
   Interrupt::install();

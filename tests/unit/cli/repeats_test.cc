@@ -38,10 +38,8 @@ std::string outcome_of(const Words& path, const std::string& name, const Words& 
   relax(*command);
   Words words = path;
   for (const std::string& value : values) words.push_back(name + "=" + value);
-  std::vector<const char*> arguments = {"tributary"};
-  for (const std::string& word : words) arguments.push_back(word.c_str());
   try {
-    parse_command_line(*program, static_cast<int>(arguments.size()), arguments.data());
+    parse_command_line(*program, words);
   } catch (const CLI::ParseError& error) {
     return error.what();
   }

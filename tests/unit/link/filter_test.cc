@@ -51,6 +51,23 @@ std::string filter_error(std::string_view expression) {
   return filter ? "" : filter.error().message;
 }
 
+TEST_F(FilterTest, Contains_LooksAtKeyValueAndHeadersInAnyCase) {
+  const Given given{.key = "Order-4711", .value = "\xff\xfe MÜNCHEN (a.b)", .headers = {{"trace", "abc"}}};
+  for (const char* text : {"order-47", "münchen", "(a.b)", "TRACE", "bc"})
+    EXPECT_TRUE(keeps(fmt::format("contains(\"{}\")", text), given)) << text;
+  for (const char* text : {"4712", "a.c", "o.der", "traceabc"})
+    EXPECT_EQ(verdict(fmt::format("contains(\"{}\")", text), given), Verdict::kDrop) << text;
+  EXPECT_FALSE(keeps(R"(contains(""))", {.key = std::nullopt, .value = std::nullopt}));
+}
+
+TEST_F(FilterTest, Contains_FindsNumbersAsJavaWritesThem) {
+  using namespace std::string_literals;
+  EXPECT_TRUE(keeps(R"(contains("4711"))", {.key = "\0\0\0\0\0\0\x12\x67"s}));
+  EXPECT_TRUE(keeps(R"(contains("-2"))", {.headers = {{"n", "\xff\xff\xff\xfe"}}}));
+  EXPECT_FALSE(keeps(R"(contains("4711"))", {.key = "\0\x12\x67"s}));
+  EXPECT_FALSE(keeps(R"(contains("zero"))", {.key = "\0\0\0\0"s}));
+}
+
 TEST_F(FilterTest, NumbersAboveInt64_StayExact) {
   EXPECT_TRUE(keeps(R"(json("/big") == 18446744073709551615)"));
   EXPECT_TRUE(keeps(R"(json("/big") > 18446744073709551614)"));

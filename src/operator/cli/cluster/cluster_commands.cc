@@ -10,7 +10,8 @@ void add_cluster_commands(CLI::App& program, Session& session) {
       *program.add_subcommand("cluster", "Show the state of the cluster, and change its features");
   cluster.require_subcommand(1);
   bind(*cluster.add_subcommand("info", "Show brokers, controller, features and number of topics")
-            ->alias("metadata"),
+            ->alias("metadata")
+            ->alias("status"),
        session, cluster_info, print_cluster_info);
   CLI::App& health = *cluster.add_subcommand(
       "health",

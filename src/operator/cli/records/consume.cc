@@ -4,6 +4,7 @@
 #include "records/consumer.h"
 #include "records/format.h"
 #include "records/reading_plan.h"
+#include "records/record_filter.h"
 #include "records/record_verbs.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/archive_watch.h"
@@ -38,20 +39,26 @@ RecordView to_view(const rd_kafka_message_t& message) {
   return record;
 }
 
+// Which records are printed, and what of them.
+struct Selection {
+  RecordFilter filter;
+  Format format;
+};
+
 // Prints records until there are enough, the plan is done, or a signal comes, and remembers how far it got.
 class Printing {
  public:
   Printing(Session& session, Consumer& consumer, Wakeup& wakeup, ReadingPlan* plan, ArchiveWatch& watch,
-           Format format, bool json, int64_t count)
+           Selection& selection, const ConsumeOptions& options)
       : out_(session.out),
         report_(session.report),
         consumer_(consumer),
         wakeup_(wakeup),
         plan_(plan),
         watch_(watch),
-        format_(std::move(format)),
-        json_(json),
-        count_(count) {}
+        selection_(selection),
+        json_(session.out.json() || options.format == "json"),
+        count_(options.count) {}
 
   void run() {
     out_.make_stream();
@@ -71,6 +78,7 @@ class Printing {
       }
     }
     flush();
+    selection_.filter.finish(report_);
     if (Interrupt::count() == 0) watch_.finish();
     if (Interrupt::count() > 0 || failed_) report_.close_with(summary());
   }
@@ -125,12 +133,13 @@ class Printing {
 
   void print(const rd_kafka_message_t& message) {
     RecordView record = to_view(message);
+    if (!selection_.filter.keeps(record)) return;
     record.number = ++printed_;
     line_.clear();
     if (json_) {
       print_json_record(record, line_);
     } else {
-      print_record(format_, record, line_);
+      print_record(selection_.format, record, line_);
     }
     out_.print(line_);
   }
@@ -145,7 +154,7 @@ class Printing {
   Wakeup& wakeup_;
   ReadingPlan* plan_;
   ArchiveWatch& watch_;
-  Format format_;
+  Selection& selection_;
   bool json_;
   int64_t count_;
   uint64_t taken_ = 0, printed_ = 0;
@@ -250,7 +259,7 @@ Result<Reading> plan_reading(Session& session, const Metadata& topics, const Off
 }
 
 Status read_partitions(Session& session, const ConsumeOptions& options, const OffsetRange& range,
-                       Metadata topics, KafkaConfig config, Format format) {
+                       Metadata topics, KafkaConfig config, Selection& selection) {
   TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
   keep_partitions(session, topics, chosen);
   const Isolation isolation =
@@ -258,15 +267,13 @@ Status read_partitions(Session& session, const ConsumeOptions& options, const Of
   TRIBUTARY_ASSIGN(Reading reading, plan_reading(session, topics, range, isolation));
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
   TRIBUTARY_ASSIGN(const auto consumer, open_partitions(std::move(config), *wakeup, reading.from));
-  const bool json = session.out.json() || options.format == "json";
-  Printing(session, *consumer, *wakeup, &reading.plan, reading.watch, std::move(format), json, options.count)
-      .run();
+  Printing(session, *consumer, *wakeup, &reading.plan, reading.watch, selection, options).run();
   consumer->close();
   return {};
 }
 
 Status read_as_member(Session& session, const ConsumeOptions& options, const Metadata& topics,
-                      KafkaConfig config, Format format) {
+                      KafkaConfig config, Selection& selection) {
   std::vector<std::string> names;
   names.reserve(topics.topics.size());
   for (const TopicInfo& topic : topics.topics) names.push_back(topic.name);
@@ -274,8 +281,7 @@ Status read_as_member(Session& session, const ConsumeOptions& options, const Met
                      list_starts(session.cluster(), topics, Isolation::kReadUncommitted).value_or(Spans{}));
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
   TRIBUTARY_ASSIGN(const auto consumer, open_group(std::move(config), *wakeup, names));
-  const bool json = session.out.json() || options.format == "json";
-  Printing(session, *consumer, *wakeup, nullptr, watch, std::move(format), json, options.count).run();
+  Printing(session, *consumer, *wakeup, nullptr, watch, selection, options).run();
   consumer->close();
   return {};
 }
@@ -284,7 +290,9 @@ Status read_as_member(Session& session, const ConsumeOptions& options, const Met
 
 Status consume(Session& session, const ConsumeOptions& options) {
   TRIBUTARY_ASSIGN(const OffsetRange range, parse_offset_range(options.offset, session.now()));
-  TRIBUTARY_ASSIGN(Format format, parse_format(options.format, kConsumeFields));
+  Selection selection;
+  TRIBUTARY_ASSIGN(selection.format, parse_format(options.format, kConsumeFields));
+  TRIBUTARY_TRY(selection.filter.set(options.filter, session.report));
   const bool from_end = range.from.kind == OffsetBound::Kind::kEnd;
   if (!options.group.empty()) {
     if (range.until || (!from_end && range.from.kind != OffsetBound::Kind::kStart)) {
@@ -300,9 +308,8 @@ Status consume(Session& session, const ConsumeOptions& options) {
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics, options.regex));
   if (topics.topics.empty()) return {};
   TRIBUTARY_ASSIGN(KafkaConfig config, make_config(session, settings_of(options, from_end)));
-  if (!options.group.empty())
-    return read_as_member(session, options, topics, std::move(config), std::move(format));
-  return read_partitions(session, options, range, std::move(topics), std::move(config), std::move(format));
+  if (!options.group.empty()) return read_as_member(session, options, topics, std::move(config), selection);
+  return read_partitions(session, options, range, std::move(topics), std::move(config), selection);
 }
 
 }  // namespace tributary::cli

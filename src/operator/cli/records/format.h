@@ -39,6 +39,8 @@ inline constexpr std::string_view kConsumeFields = "tTkKvVhHpodi";
 inline constexpr std::string_view kProduceFields = "tTkKvVpd";
 inline constexpr std::string_view kReportFields = "tTkKvVpod";
 
+using Headers = std::vector<std::pair<std::string, std::optional<std::string>>>;
+
 struct RecordView {
   std::string_view topic;
   int32_t partition = 0;

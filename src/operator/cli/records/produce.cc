@@ -132,7 +132,12 @@ class KnownTopics {
   std::set<std::string> known_;
 };
 
-OutgoingRecord to_record(const ProduceOptions& options, InputRecord input) {
+bool reads_json(const ProduceOptions& options) { return options.format == "json"; }
+
+// A line of JSON says where its record came from, which need not be where it should go.
+OutgoingRecord to_record(const ProduceOptions& options, const Headers& headers, InputRecord input) {
+  if (reads_json(options) && !options.topic.empty()) input.topic.reset();
+  if (reads_json(options) && !options.keep_partitions) input.partition.reset();
   OutgoingRecord record;
   record.number = input.number;
   record.topic = input.topic.value_or(options.topic);
@@ -141,21 +146,25 @@ OutgoingRecord to_record(const ProduceOptions& options, InputRecord input) {
   record.key = options.key;
   if (input.key) record.key = std::move(input.key);
   record.value = input.value ? std::move(input.value) : std::optional<std::string>("");
-  if (options.tombstone && record.value->empty()) record.value.reset();
+  if (input.is_tombstone || (options.tombstone && record.value->empty())) record.value.reset();
+  record.headers = std::move(input.headers);
+  record.headers.insert(record.headers.end(), headers.begin(), headers.end());
   return record;
 }
 
 // Sends records until the input ends. Returns false if it stopped earlier because a signal came or a topic
 // does not exist. `last` is the number of the last record that was sent.
-Result<bool> send_all(const ProduceOptions& options, const Input& input, RecordReader& reader,
-                      KnownTopics& topics, Producer& producer, uint64_t& last) {
+Result<bool> send_all(const ProduceOptions& options, const Headers& headers, const Input& input,
+                      RecordReader& reader, KnownTopics& topics, Producer& producer, uint64_t& last) {
   for (;;) {
     auto read = reader.next();
     if (Interrupt::count() > 0) return false;  // what was read last may be cut off
     TRIBUTARY_TRY(input.status());
     TRIBUTARY_TRY(read);
     if (!*read) return true;
-    const OutgoingRecord record = to_record(options, std::move(**read));
+    const OutgoingRecord record = to_record(options, headers, std::move(**read));
+    if (record.topic.empty())
+      return fail(Errc::kCorruption, fmt::format("{} {} names no topic", reader.unit(), record.number));
     TRIBUTARY_ASSIGN(const bool known, topics.contains(record.topic));
     if (!known) return false;
     producer.send(record);
@@ -185,7 +194,9 @@ std::string summary_of(const ProduceOptions& options, uint64_t sent, const Repor
 Status produce(Session& session, const ProduceOptions& options) {
   TRIBUTARY_ASSIGN(Format format, parse_format(options.format, kProduceFields));
   TRIBUTARY_ASSIGN(Format report, parse_format(options.report, kReportFields));
-  TRIBUTARY_ASSIGN(Headers headers, parse_headers(options.headers));
+  TRIBUTARY_ASSIGN(const Headers headers, parse_headers(options.headers));
+  if (options.keep_partitions && !reads_json(options))
+    return fail(Errc::kInvalidArgument, "--keep-partitions needs --format json; other formats have %p");
   TRIBUTARY_ASSIGN(Settings settings, settings_of(options, session.cluster().timeout_ms()));
   TRIBUTARY_TRY(session.cluster().controller());  // its error says more than librdkafka's error
   KnownTopics topics(session, options.auto_create);
@@ -193,24 +204,26 @@ Status produce(Session& session, const ProduceOptions& options) {
     TRIBUTARY_ASSIGN(const bool known, topics.contains(options.topic));
     if (!known) return {};
     limit_batches(session.cluster(), options.topic, settings);
-  } else if (std::ranges::none_of(format, [](const FormatToken& token) { return token.field == 't'; })) {
+  } else if (!reads_json(options) &&
+             std::ranges::none_of(format, [](const FormatToken& token) { return token.field == 't'; })) {
     return fail(Errc::kInvalidArgument, "no topic: name one, or use %t in --format");
   }
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
 
   Reporter reporter(session, std::move(report));
-  TRIBUTARY_ASSIGN(const auto producer,
-                   Producer::create(session, settings, std::move(headers), *wakeup, std::ref(reporter)));
+  TRIBUTARY_ASSIGN(const auto producer, Producer::create(session, settings, *wakeup, std::ref(reporter)));
   Input input(STDIN_FILENO, *wakeup, [&] {
     producer->poll();
     session.out.flush();
     return producer->status();
   });
-  TRIBUTARY_ASSIGN(RecordReader reader, RecordReader::open(std::move(format), input,
-                                                           static_cast<size_t>(options.max_message_bytes)));
+  const auto most = static_cast<size_t>(options.max_message_bytes);
+  TRIBUTARY_ASSIGN(RecordReader reader, reads_json(options)
+                                            ? RecordReader::open_json(input, most)
+                                            : RecordReader::open(std::move(format), input, most));
   reporter.set_unit(reader.unit());
   uint64_t last = 0;
-  const Result<bool> all_read = send_all(options, input, reader, topics, *producer, last);
+  const Result<bool> all_read = send_all(options, headers, input, reader, topics, *producer, last);
   finish(session.report, *producer);
   std::string summary = summary_of(options, producer->sent(), reporter);
   const bool cut_short = !all_read || !*all_read;

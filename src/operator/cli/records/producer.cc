@@ -30,10 +30,10 @@ RecordView delivered_record(const rd_kafka_message_t& message) {
 }  // namespace
 
 Result<std::unique_ptr<Producer>> Producer::create(
-    Session& session, const std::vector<std::pair<std::string, std::string>>& settings, Headers headers,
-    Wakeup& wakeup, Report report) {
+    Session& session, const std::vector<std::pair<std::string, std::string>>& settings, Wakeup& wakeup,
+    Report report) {
   TRIBUTARY_ASSIGN(KafkaConfig config, make_config(session, settings));
-  std::unique_ptr<Producer> producer(new Producer(std::move(headers), wakeup, std::move(report)));
+  std::unique_ptr<Producer> producer(new Producer(wakeup, std::move(report)));
   config.context->owner = producer.get();
   rd_kafka_conf_set_dr_msg_cb(config.conf.get(), &Producer::on_delivery);
   TRIBUTARY_ASSIGN(producer->handle_, make_handle(RD_KAFKA_PRODUCER, std::move(config)));
@@ -71,8 +71,9 @@ rd_kafka_resp_err_t Producer::enqueue(const OutgoingRecord& record) {
   bytes_part(RD_KAFKA_VTYPE_KEY, record.key);
   bytes_part(RD_KAFKA_VTYPE_VALUE, record.value);
   if (record.timestamp) part(RD_KAFKA_VTYPE_TIMESTAMP).i64 = *record.timestamp;
-  for (const auto& [name, value] : headers_) {
-    part(RD_KAFKA_VTYPE_HEADER).header = {name.c_str(), value.data(), static_cast<ssize_t>(value.size())};
+  for (const auto& [name, value] : record.headers) {
+    part(RD_KAFKA_VTYPE_HEADER).header = {name.c_str(), value ? value->data() : nullptr,
+                                          value ? std::ssize(*value) : 0};
   }
   const KafkaError error(rd_kafka_produceva(handle_.get(), parts.data(), parts.size()));
   return error ? rd_kafka_error_code(error.get()) : RD_KAFKA_RESP_ERR_NO_ERROR;

@@ -21,8 +21,8 @@ struct OutgoingRecord {
   std::optional<TimestampMs> timestamp;
   std::optional<std::string> key;
   std::optional<std::string> value;
+  Headers headers;
 };
-using Headers = std::vector<std::pair<std::string, std::string>>;
 
 class Producer {
  public:
@@ -31,8 +31,8 @@ class Producer {
 
   // Wakes `wakeup` when there is something to poll for.
   static Result<std::unique_ptr<Producer>> create(
-      Session& session, const std::vector<std::pair<std::string, std::string>>& settings, Headers headers,
-      Wakeup& wakeup, Report report);
+      Session& session, const std::vector<std::pair<std::string, std::string>>& settings, Wakeup& wakeup,
+      Report report);
 
   // Queues the record, and waits if there is no room. If it cannot be queued, it is reported as failed.
   void send(const OutgoingRecord& record);
@@ -48,15 +48,13 @@ class Producer {
   uint64_t pending() const { return sent_ - reported_; }
 
  private:
-  Producer(Headers headers, Wakeup& wakeup, Report report)
-      : headers_(std::move(headers)), wakeup_(wakeup), report_(std::move(report)) {}
+  Producer(Wakeup& wakeup, Report report) : wakeup_(wakeup), report_(std::move(report)) {}
   rd_kafka_resp_err_t enqueue(const OutgoingRecord& record);
   void report(const RecordView& record, rd_kafka_resp_err_t error);
   // Waits for reports; after the second signal the records that are left fail at once.
   void wait(std::chrono::milliseconds at_most);
   static void on_delivery(rd_kafka_t*, const rd_kafka_message_t* message, void* context);
 
-  Headers headers_;
   Wakeup& wakeup_;
   Report report_;
   uint64_t sent_ = 0;

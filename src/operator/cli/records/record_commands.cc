@@ -18,7 +18,9 @@ void add_produce_command(CLI::App& program, Session& session) {
   auto& options = bind(command, session, produce);
   command.add_option("topic,--topic", options.topic, "The topic; not needed if the format contains %t")
       ->type_name("TOPIC");
-  command.add_option("-f,--format", options.format, "Input format; default: %v\\n")->type_name("FORMAT");
+  command
+      .add_option("-f,--format", options.format, "Input format, or json as consume prints it; default: %v\\n")
+      ->type_name("FORMAT");
   command.add_option("-k,--key", options.key, "Key for all records")->type_name("KEY");
   add_list(command, "-H,--header", options.headers, "NAME=VALUE", "Header for all records");
   command
@@ -31,6 +33,10 @@ void add_produce_command(CLI::App& program, Session& session) {
                   "Partition; default: chosen by the key, as in Kafka's clients")
       ->type_name("N")
       ->check(at_least(0));
+  command
+      .add_flag("--keep-partitions", options.keep_partitions,
+                "With --format json: write to the partitions that the lines name")
+      ->excludes("--partition");
   command
       .add_option("--acks", options.acks,
                   "Acknowledgements to wait for: all in-sync replicas (default), 1 (leader only) or 0 (none)")
@@ -71,6 +77,11 @@ void add_consume_command(CLI::App& program, Session& session) {
                   "Where to start: start, end, N, +N, -N (the last N records), @TIME; or a range: N:M, :end, "
                   "@-1h:end")
       ->type_name("OFFSET");
+  command.add_flag("--from-beginning")->description("Same as --offset start")->excludes("--offset");
+  command
+      .add_option("--filter", options.filter,
+                  "Print only records with these words, or with a condition such as 'price > 100'")
+      ->type_name("FILTER");
   command
       .add_option("-p,--partitions,--partition", options.partitions,
                   "Read only these partitions, such as 0,1")

@@ -9,6 +9,7 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
+#include "tributary/ops/record.h"
 
 namespace tributary::cli {
 namespace {
@@ -133,6 +134,13 @@ Result<RecordReader> RecordReader::open(Format format, std::streambuf& in, size_
   return reader;
 }
 
+RecordReader RecordReader::open_json(std::streambuf& in, size_t max_bytes) {
+  RecordReader reader({FormatToken{.literal = "\n", .inner = {}}}, in, max_bytes);
+  reader.read_as_text();
+  reader.json_ = true;
+  return reader;
+}
+
 void RecordReader::read_as_text() {
   terminator_ = "\n";
   if (format_.back().field == 0) {
@@ -172,8 +180,27 @@ Result<std::optional<InputRecord>> RecordReader::read_record() {
   if (by_lengths_) return read_fields();
   TRIBUTARY_ASSIGN(const std::string piece, read_until(terminator_, EndOfInput::kAllowed));
   TRIBUTARY_TRY(end_of_input());
-  if (piece.empty() && lines_ && format_.size() > 1) return std::nullopt;
-  return parse_piece(piece);
+  if (piece.empty() && lines_ && (json_ || format_.size() > 1)) return std::nullopt;
+  return json_ ? parse_json_line(piece) : parse_piece(piece);
+}
+
+Result<InputRecord> RecordReader::parse_json_line(std::string_view line) const {
+  auto parsed = ops::from_json_line(line);
+  if (!parsed) return bad(parsed.error().message);
+  const auto bytes_in = [](std::optional<ops::Field>& field) {
+    return field ? std::optional(std::move(field->bytes)) : std::nullopt;
+  };
+  ops::Record& whole = parsed->record;
+  InputRecord record;
+  if (!parsed->topic.empty()) record.topic = parsed->topic;
+  if (whole.partition >= 0) record.partition = whole.partition;
+  if (whole.timestamp >= 0) record.timestamp = whole.timestamp;
+  record.is_tombstone = !whole.value;
+  record.key = bytes_in(whole.key);
+  record.value = bytes_in(whole.value);
+  for (auto& [name, value] : whole.headers)
+    record.headers.emplace_back(std::move(name.bytes), bytes_in(value));
+  return record;
 }
 
 Result<InputRecord> RecordReader::parse_piece(std::string_view piece) const {

@@ -21,12 +21,16 @@ struct InputRecord {
   std::optional<TimestampMs> timestamp;
   std::optional<std::string> key;
   std::optional<std::string> value;
+  bool is_tombstone = false;  // otherwise a missing value is empty
+  Headers headers;
 };
 
 class RecordReader {
  public:
   // A format that cannot be read back unambiguously is an error.
   static Result<RecordReader> open(Format format, std::streambuf& in, size_t max_bytes);
+  // Reads the lines that print_json_record() writes.
+  static RecordReader open_json(std::streambuf& in, size_t max_bytes);
 
   // Returns the next record, or nothing at the end of the input. After an error nothing more can be read.
   // Empty lines are skipped if the format has a separator.
@@ -43,6 +47,7 @@ class RecordReader {
   Status end_of_input() const;
   Result<std::optional<InputRecord>> read_record();
   Result<InputRecord> parse_piece(std::string_view piece) const;
+  Result<InputRecord> parse_json_line(std::string_view line) const;
   Result<InputRecord> read_fields();
   Result<std::string> read_exactly(size_t size);
   enum class EndOfInput { kRefused, kAllowed };
@@ -56,6 +61,7 @@ class RecordReader {
   std::string terminator_;  // ends a record; if empty, the whole input is one
   bool by_lengths_ = false;
   bool lines_ = false;
+  bool json_ = false;
   std::unique_ptr<TextStream> text_;
   std::streambuf* in_;
   size_t max_bytes_;

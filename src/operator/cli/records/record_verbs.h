@@ -15,7 +15,8 @@ struct ProduceOptions {
   std::optional<std::string> key;
   std::vector<std::string> headers;
   std::string compression = "none";
-  int32_t partition = -1;  // -1: the key decides
+  int32_t partition = -1;        // -1: the key decides
+  bool keep_partitions = false;  // those that lines of JSON name
   std::string acks = "all";
   bool tombstone = false;
   bool auto_create = false;
@@ -34,6 +35,7 @@ struct ConsumeOptions {
   int64_t count = -1;  // -1: no limit
   bool read_committed = false;
   std::string rack;
+  std::string filter;
 };
 Status consume(Session& session, const ConsumeOptions& options);
 

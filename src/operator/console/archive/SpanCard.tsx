@@ -4,7 +4,6 @@ import { href, setParams, useParam } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { isComplete } from "../records/scan";
 import { ScanStatus } from "../records/ScanStatus";
-import { FILTER_EXAMPLE } from "../records/SearchForm";
 import { useScan } from "../records/useScan";
 import { compact, integer } from "../text/format";
 import { Button } from "../ui/Button";
@@ -99,7 +98,7 @@ export function SpanCard({ topic, timeline, span, wholeStart }: Props) {
             <TextField
               label="Filter"
               className="mono"
-              placeholder={FILTER_EXAMPLE}
+              placeholder='json("/price") > 100 and key starts_with "eu-"'
               value={filter}
               onChange={(text) => setParams({ filter: text })}
             />

@@ -1,6 +1,8 @@
 import { ReactNode } from "react";
 import { Unscanned } from "../api/schema";
+import { useParam } from "../app/route";
 import { bytes, integer, plural, sentence } from "../text/format";
+import { Text } from "../text/Text";
 import { Status } from "../ui/Badge";
 import { Button } from "../ui/Button";
 import { Notice, Notices } from "../ui/Notice";
@@ -35,6 +37,7 @@ export function ScanStatus({
   children?: ReactNode;
 }) {
   const { matched, scanned_records, scanned_bytes, unparsable, skipped, error, isRunning } = scan;
+  const typed = useParam("filter");
   const remaining = isTail ? 0 : Number(scan.remaining);
   const uncounted = isTail ? 0 : scan.uncounted_partitions.length;
   const facts = [`${integer(matched)} matched`, `${integer(scanned_records)} scanned (${bytes(scanned_bytes)})`];
@@ -49,6 +52,14 @@ export function ScanStatus({
           <State scan={scan} isTail={isTail} />
         </span>
         <span className="muted">{facts.join(" · ")}</span>
+        {scan.filter && scan.filter !== typed && (
+          <span className="muted">
+            Read as{" "}
+            <code>
+              <Text>{scan.filter}</Text>
+            </code>
+          </span>
+        )}
         {remaining > 0 && (isRunning || scan.stopped !== "limit") && (
           <Meter role="progressbar" label="Scanned" share={scanned_records / (scanned_records + remaining)} />
         )}

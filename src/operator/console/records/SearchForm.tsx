@@ -8,7 +8,6 @@ import { useDraft } from "../ui/hooks";
 import { Icon } from "../ui/Icon";
 import { Notice } from "../ui/Notice";
 
-export const FILTER_EXAMPLE = 'json("/price") > 100 and key starts_with "eu-"';
 export const TIME_EXAMPLE = "2026-12-26 09:00, or -1h";
 
 /** The search that the address describes. */
@@ -57,7 +56,7 @@ function FilterBox({ value, onChange }: FilterProps) {
       <input
         className="mono"
         aria-label="Filter"
-        placeholder={FILTER_EXAMPLE}
+        placeholder="Words, or a condition such as price > 100"
         spellCheck={false}
         autoComplete="off"
         autoCapitalize="off"

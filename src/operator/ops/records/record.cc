@@ -43,6 +43,70 @@ void put_whole_field(Json& json, const std::string& name, const Field* field) {
 
 const Field* pointer_to(const std::optional<Field>& field) { return field ? &*field : nullptr; }
 
+// Takes the members out of an object, so that those which remain are unknown.
+class LineMembers {
+ public:
+  explicit LineMembers(nlohmann::json& object) : object_(object) {}
+
+  bool has_field(const std::string& name) const {
+    return object_.contains(name) || object_.contains(name + "_base64");
+  }
+
+  nlohmann::json take(const std::string& name) {
+    const auto found = object_.find(name);
+    if (found == object_.end()) return nullptr;
+    nlohmann::json member = std::move(*found);
+    object_.erase(found);
+    return member;
+  }
+
+  Result<std::optional<Field>> take_field(const std::string& name) {
+    const bool is_encoded = !object_.contains(name);
+    const std::string member = is_encoded ? name + "_base64" : name;
+    const nlohmann::json text = take(member);
+    if (text.is_null()) return std::nullopt;
+    if (!text.is_string())
+      return fail(Errc::kInvalidArgument, fmt::format("'{}' must be a string or null", member));
+    auto bytes = is_encoded ? from_base64(text.get<std::string>()) : text.get<std::string>();
+    if (!bytes) return fail(Errc::kInvalidArgument, fmt::format("'{}' is not valid base64", member));
+    const size_t size = bytes->size();
+    return Field{std::move(*bytes), size};
+  }
+
+  Result<int64_t> take_number(const std::string& name, uint64_t most) {
+    const nlohmann::json number = take(name);
+    if (number.is_number_unsigned() && number.get<uint64_t>() <= most) return number.get<int64_t>();
+    if (number.is_null() || (!number.is_number_unsigned() && number.is_number_integer() && number == -1))
+      return -1;
+    return fail(Errc::kInvalidArgument, fmt::format("'{}' must be a whole number from -1 to {}", name, most));
+  }
+
+  Status finish() const {
+    if (object_.empty()) return {};
+    return fail(Errc::kInvalidArgument,
+                fmt::format("'{}' is unknown or repeated", beginning_of(object_.begin().key(), 40)));
+  }
+
+ private:
+  nlohmann::json& object_;
+};
+
+Status take_line_headers(nlohmann::json headers, Record& record) {
+  const auto refusal =
+      fail(Errc::kInvalidArgument, "'headers' must be a list of objects with a name and a value");
+  if (!headers.is_null() && !headers.is_array()) return refusal;
+  for (nlohmann::json& header : headers) {
+    LineMembers members(header);
+    TRIBUTARY_ASSIGN(auto name, members.take_field("name"));
+    TRIBUTARY_ASSIGN(auto value, members.take_field("value"));
+    if (!name) return refusal;
+    TRIBUTARY_TRY(members.finish());
+    record.headers.emplace_back(std::move(*name), std::move(value));
+  }
+  record.header_count = record.headers.size();
+  return {};
+}
+
 }  // namespace
 
 size_t Record::memory() const {
@@ -101,6 +165,27 @@ std::string to_json_line(std::string_view topic, const Record& record) {
     put_whole_field(header, "value", pointer_to(value));
   }
   return json_text(json) + '\n';
+}
+
+// Other JSON must not pass for a tombstone.
+Result<RecordOfTopic> from_json_line(std::string_view line) {
+  nlohmann::json json = read_json(line);
+  if (!json.is_object()) return fail(Errc::kInvalidArgument, "it is not a JSON object");
+  LineMembers members(json);
+  if (!members.has_field("value"))
+    return fail(Errc::kInvalidArgument,
+                "it has no 'value'; to write each line as a value, leave --format out");
+  Record record;
+  TRIBUTARY_ASSIGN(const auto topic, members.take_field("topic"));
+  TRIBUTARY_ASSIGN(const int64_t partition, members.take_number("partition", INT32_MAX));
+  record.partition = static_cast<int32_t>(partition);
+  TRIBUTARY_ASSIGN(record.offset, members.take_number("offset", INT64_MAX));
+  TRIBUTARY_ASSIGN(record.timestamp, members.take_number("timestamp", INT64_MAX));
+  TRIBUTARY_ASSIGN(record.key, members.take_field("key"));
+  TRIBUTARY_ASSIGN(record.value, members.take_field("value"));
+  TRIBUTARY_TRY(take_line_headers(members.take("headers"), record));
+  TRIBUTARY_TRY(members.finish());
+  return RecordOfTopic{topic ? topic->bytes : "", std::move(record)};
 }
 
 }  // namespace tributary::ops

@@ -4,6 +4,7 @@
 
 #include "common/typed_time.h"
 #include "records/scan_leaders.h"
+#include "tributary/ops/typed_filter.h"
 
 namespace tributary::ops {
 namespace {
@@ -202,9 +203,9 @@ class Search {
 }  // namespace
 
 Result<SearchResult> search_records(Session& session, const SearchOptions& options) {
-  std::optional<link::Filter> filter;
+  std::optional<TypedFilter> filter;
   if (!options.filter.empty()) {
-    TRIBUTARY_ASSIGN(filter, link::Filter::compile(options.filter));
+    TRIBUTARY_ASSIGN(filter, parse_typed_filter(options.filter));
   }
   TRIBUTARY_ASSIGN(const auto from, search_time("from", options.from, session.now()));
   TRIBUTARY_ASSIGN(const auto until, search_time("to", options.until, session.now()));
@@ -222,7 +223,9 @@ Result<SearchResult> search_records(Session& session, const SearchOptions& optio
   } else {
     search.find_ranges();
   }
-  return search.scan(filter ? &*filter : nullptr);
+  SearchResult result = search.scan(filter ? &filter->filter : nullptr);
+  if (filter) result.filter = std::move(filter->text);
+  return result;
 }
 
 Json to_json(const SearchResult& result) {
@@ -238,6 +241,7 @@ Json to_json(const SearchResult& result) {
   }
   return {{"records", to_json(result.records)},
           {"matched", result.counts.matched},
+          {"filter", result.filter},
           {"scanned_records", result.counts.records},
           {"scanned_bytes", result.counts.bytes},
           {"unparsable", result.counts.unparsable},

@@ -104,6 +104,15 @@ export const tests = {
     );
   },
 
+  async "searches for plain words and fields, and says how it reads them"({ cluster, open }) {
+    const page = await open(cluster.url("topics/orders"));
+    await search(page, { Filter: "de" });
+    await shows(progress(page), "Done", 'Read as contains("de")');
+    await search(page, { Filter: "country = DE AND n < 25" });
+    await shows(progress(page), "Done", 'Read as json("/country") == "DE" and json("/n") < 25');
+    await listsOffsets(page, [20, 10, 0]);
+  },
+
   async "keeps a filter that is wrong or too deep, and says why"({ cluster, open, allowStatus }) {
     allowStatus(400, /\/search/);
     const page = await open(cluster.url("topics/orders"));

@@ -1,0 +1,23 @@
+// The --filter of `consume`. One thread.
+#pragma once
+#include "records/format.h"
+#include "tributary/ops/report.h"
+#include "tributary/ops/typed_filter.h"
+
+namespace tributary::cli {
+
+class RecordFilter {
+ public:
+  // With an empty text, it keeps all records. Notes how it has understood a text that it had to rewrite.
+  Status set(const std::string& typed, ops::Report& report);
+  bool keeps(const RecordView& record);
+  // Notes how many records it could not judge, if any.
+  void finish(ops::Report& report) const;
+
+ private:
+  std::optional<link::Filter> filter_;
+  link::Filter::Scratch scratch_;
+  uint64_t unparsable_ = 0;
+};
+
+}  // namespace tributary::cli

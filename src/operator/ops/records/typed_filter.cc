@@ -1,0 +1,244 @@
+#include "tributary/ops/typed_filter.h"
+
+#include <re2/re2.h>
+
+#include "tributary/base/text.h"
+
+namespace tributary::ops {
+namespace {
+
+using SearchWords = std::vector<std::string>;  // those in quotes still have them
+
+// The quotes count only if they enclose the whole word, so "id":5 and O'Brien are found as they are.
+const re2::RE2& plain_word() {
+  static const re2::RE2 kWord(R"re(\s*(?:("(?:[^"\\]|\\.)*"|'[^']*')(?:\s|$)|(\S+)))re");
+  return kWord;
+}
+
+const re2::RE2& part_of_condition() {
+  static const re2::RE2 kPart(
+      R"re(\s*(?:("(?:[^"\\]|\\.)*"|'[^']*')|([=!<>]=|=~|<>|&&|\|\||[=<>(),]|[^\s=!<>(),&|]+|\S)))re");
+  return kPart;
+}
+
+SearchWords cut_search(std::string_view typed, const re2::RE2& word) {
+  SearchWords words;
+  re2::StringPiece rest(typed.data(), typed.size());
+  for (std::string quoted, bare; re2::RE2::Consume(&rest, word, &quoted, &bare);)
+    words.push_back(quoted + bare);
+  return words;
+}
+
+bool is_among(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::ranges::find(words, word) != words.end();
+}
+
+bool has_quotes(std::string_view word) {
+  static const re2::RE2 kQuoted(R"re("(?:[^"\\]|\\.)*"|'[^']*')re");
+  return re2::RE2::FullMatch({word.data(), word.size()}, kQuoted);
+}
+
+bool is_numeral(const std::string& word) {
+  static const re2::RE2 kNumber(R"(-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?)");
+  return re2::RE2::FullMatch(word, kNumber);
+}
+
+std::string without_quotes(const std::string& word) {
+  static const re2::RE2 kEscape(R"re(\\(["\\]))re");
+  if (!has_quotes(word)) return word;
+  std::string text = word.substr(1, word.size() - 2);
+  if (word.front() == '"') re2::RE2::GlobalReplace(&text, kEscape, R"(\1)");
+  return text;
+}
+
+std::string filter_string(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) quoted.append(c == '"' || c == '\\' ? 1 : 0, '\\').push_back(c);
+  return quoted + '"';
+}
+
+std::string as_filter_string(const std::string& word) {
+  return word.starts_with('"') && has_quotes(word) ? word : filter_string(without_quotes(word));
+}
+
+// order.items[0] becomes json("/order/items/0").
+std::string as_json_field(const std::string& word) {
+  static const re2::RE2 kRoot(R"(^(?:value\.|\$\.|\.|/))"), kStep(R"(\]?[.\[])");
+  std::string path = word;
+  re2::RE2::Replace(&path, kRoot, "");
+  if (path.ends_with(']')) path.pop_back();
+  re2::RE2::GlobalReplace(&path, kStep, "/");
+  return fmt::format("json({})", filter_string("/" + path));
+}
+
+bool is_comparator(const std::string& word) {
+  return is_among(word, {"=", "==", "!=", "<>", "<", "<=", ">", ">=", "=~"});
+}
+
+bool is_function(const std::string& word) { return is_among(word, {"json", "header", "sample", "contains"}); }
+
+// Joins terms by `and`, unless a connector stands between them.
+class FilterWriter {
+ public:
+  void term(std::string_view text) {
+    open(text);
+    is_after_term_ = true;
+  }
+  // For `not` and a parenthesis.
+  void open(std::string_view text) { connect(is_after_term_ ? fmt::format("and {}", text) : text); }
+  void connect(std::string_view text) {
+    if (!text_.empty() && !text_.ends_with('(')) text_ += ' ';
+    text_ += text;
+    is_after_term_ = false;
+  }
+  void close() { text_ += ')'; }
+  void word(const std::string& word) { term(fmt::format("contains({})", as_filter_string(word))); }
+  const std::string& text() const { return text_; }
+
+ private:
+  std::string text_;
+  bool is_after_term_ = false;
+};
+
+// In lower case, the connectors are words like others: not found.
+std::string filter_of_words(const SearchWords& words) {
+  FilterWriter out;
+  for (const std::string& word : words) {
+    const bool is_last = &word == &words.back();
+    if (is_among(word, {"AND", "OR"}) && !is_last && &word != &words.front()) {
+      out.connect(to_lower(word));
+    } else if (word == "NOT" && !is_last) {
+      out.open("not");
+    } else {
+      out.word(word);
+    }
+  }
+  return out.text();
+}
+
+// Rewrites the parts one by one. What makes no sense is passed on, and the compiler names it.
+class ConditionWriter {
+ public:
+  explicit ConditionWriter(SearchWords parts) : parts_(std::move(parts)) {}
+
+  bool has_condition() const {
+    for (size_t i = 0; i < parts_.size(); ++i) {
+      if (is_comparator(parts_[i]) || is_call_at(i) || (i > 0 && is_operator_at(i))) return true;
+    }
+    return false;
+  }
+
+  std::string write() {
+    while (at_ < parts_.size()) {
+      const std::string word = to_lower(parts_[at_]);
+      if (!is_among(word, {"and", "&&", "or", "||", "not", "!", "(", ")"})) {
+        write_term();
+        continue;
+      }
+      ++at_;
+      if (word == ")") out_.close();
+      if (word == "(") out_.open(word);
+      if (word == "not" || word == "!") out_.open("not");
+      if (word == "and" || word == "&&") out_.connect("and");
+      if (word == "or" || word == "||") out_.connect("or");
+    }
+    return out_.text();
+  }
+
+ private:
+  std::string part_at(size_t index) const { return index < parts_.size() ? parts_[index] : ""; }
+  std::string take() { return part_at(at_++); }
+  bool is_call_at(size_t index) const { return is_function(part_at(index)) && part_at(index + 1) == "("; }
+  bool is_operator_at(size_t index) const {
+    const std::string word = to_lower(part_at(index));
+    if (word == "in") return part_at(index + 1) == "(";
+    if (word == "contains") return !is_call_at(index) && index + 1 < parts_.size();
+    return is_comparator(word) || is_among(word, {"starts_with", "exists"});
+  }
+
+  void write_term() {
+    if (is_comparator(parts_[at_])) return out_.connect(take());
+    if (!is_call_at(at_) && !is_operator_at(at_ + 1)) return out_.word(take());
+    const std::string left = take_field();
+    out_.term(is_operator_at(at_) ? fmt::format("{} {}", left, take_test(left)) : left);
+  }
+
+  std::string take_field() {
+    if (is_call_at(at_)) {
+      const std::string name = take();
+      return name + take_list(name == "sample" ? "" : "key");
+    }
+    std::string word = take();
+    if (has_quotes(word)) return as_filter_string(word);
+    return is_among(word, {"key", "value", "timestamp", "partition"}) || is_numeral(word)
+               ? word
+               : as_json_field(word);
+  }
+
+  std::string take_test(const std::string& left) {
+    std::string test = to_lower(take());
+    if (test == "=") test = "==";
+    if (test == "<>") test = "!=";
+    if (test == "exists" || at_ >= parts_.size()) return test;
+    if (test == "in") return "in " + take_list(left);
+    if (test == "contains")
+      return "=~ " + filter_string("(?i)" + re2::RE2::QuoteMeta(without_quotes(take())));
+    if (test == "=~" || test == "starts_with") return fmt::format("{} {}", test, as_filter_string(take()));
+    if (is_call_at(at_)) return fmt::format("{} {}", test, take_field());
+    const std::string word = take();
+    // Ids are numbers in some records and strings in others.
+    if (test == "==" && left.starts_with("json(") && is_numeral(word))
+      return fmt::format("in ({0}, \"{0}\")", word);
+    return fmt::format("{} {}", test, constant_for(left, word));
+  }
+
+  std::string take_list(const std::string& left) {
+    std::string list = take();
+    while (at_ < parts_.size() && !list.ends_with(')')) {
+      const std::string word = take();
+      list += word == "," ? ", " : word == ")" ? word : constant_for(left, word);
+    }
+    return list;
+  }
+
+  static std::string constant_for(const std::string& left, const std::string& word) {
+    const bool is_text = left == "key" || left == "value" || left.starts_with("header(");
+    return !is_text && (is_numeral(word) || word == "true" || word == "false") ? word
+                                                                               : as_filter_string(word);
+  }
+
+  const SearchWords parts_;
+  size_t at_ = 0;
+  FilterWriter out_;
+};
+
+std::string to_filter_language(std::string_view typed) {
+  ConditionWriter conditions(cut_search(typed, part_of_condition()));
+  return conditions.has_condition() ? conditions.write() : filter_of_words(cut_search(typed, plain_word()));
+}
+
+std::string without_blanks(std::string text) {
+  std::erase_if(text, [](char c) { return std::isspace(static_cast<uint8_t>(c)) != 0; });
+  return text;
+}
+
+}  // namespace
+
+Result<TypedFilter> parse_typed_filter(std::string_view typed) {
+  constexpr size_t kLongestRewritten = 2000;
+  auto exact = link::Filter::compile(typed);
+  if (exact) return TypedFilter{std::string(typed), std::move(*exact)};
+  std::string fault = exact.error().message;
+  if (typed.size() <= kLongestRewritten && is_utf8(typed)) {
+    std::string text = to_filter_language(typed);
+    auto rewritten = link::Filter::compile(text);
+    if (rewritten) return TypedFilter{std::move(text), std::move(*rewritten)};
+    if (without_blanks(text) != without_blanks(std::string(typed)))
+      fault = fmt::format("{}, in: {}", rewritten.error().message, text);
+  }
+  return fail(
+      Errc::kInvalidArgument,
+      fault + R"(. Type words, "a phrase in quotes", or a condition such as: price > 100 and key = eu-1)");
+}
+
+}  // namespace tributary::ops
