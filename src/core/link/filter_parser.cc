@@ -1,5 +1,6 @@
 #include "filter_parser.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 
 #include <fmt/format.h>
 
@@ -42,8 +43,30 @@ std::string shown(const Token& token) {
   return fmt::format("'{}'", token.text);
 }
 
-Result<std::unique_ptr<const re2::RE2>> compile_regex(const std::string& pattern, re2::RE2::Options options,
-                                                      size_t column) {
+std::string pattern_of_escape(uint32_t code) {
+  if (code <= 0xffff) return fmt::format(R"(\\u{:04x})", code);
+  return pattern_of_escape(0xd800 + ((code - 0x10000) >> 10)) + pattern_of_escape(0xdc00 + (code & 0x3ff));
+}
+
+// Matches UTF-8 text in any case, also as writers of JSON escape it.
+std::string pattern_of_text(std::string_view text) {
+  std::string pattern = "(?i)";
+  while (!text.empty()) {
+    const auto lead = static_cast<uint8_t>(text.front());
+    const int ones = std::countl_one(lead);
+    const std::string character(text.substr(0, static_cast<size_t>(std::max(ones, 1))));
+    text.remove_prefix(character.size());
+    uint32_t code = lead & (0x7fu >> ones);
+    for (const char next : character.substr(1)) code = code << 6 | (next & 0x3f);
+    pattern += std::isalnum(lead) != 0
+                   ? character
+                   : fmt::format(R"((?:\\?{}|{}))", re2::RE2::QuoteMeta(character), pattern_of_escape(code));
+  }
+  return pattern;
+}
+
+Result<std::unique_ptr<const re2::RE2>> compile_regex(const std::string& pattern, size_t column) {
+  re2::RE2::Options options(re2::RE2::Quiet);
   options.set_max_mem(kRegexMemory);
   auto regex = std::make_unique<const re2::RE2>(pattern, options);
   if (regex->ok()) return regex;
@@ -144,10 +167,8 @@ Result<Condition> FilterParser::contains() {
   condition.test = Test::kContains;
   TRIBUTARY_ASSIGN(condition.right, named(Source::kConstant));
   if (const auto number = parse_number<int64_t>(condition.right.name)) condition.right.constant = *number;
-  re2::RE2::Options options(re2::RE2::Quiet);
-  options.set_literal(true);
-  options.set_case_sensitive(false);
-  TRIBUTARY_ASSIGN(condition.regex, compile_regex(condition.right.name, options, column));
+  if (!is_utf8(condition.right.name)) return filter_fault(column, "contains() needs text in UTF-8");
+  TRIBUTARY_ASSIGN(condition.regex, compile_regex(pattern_of_text(condition.right.name), column));
   return condition;
 }
 
@@ -214,7 +235,7 @@ Result<Condition> FilterParser::matches(Operand left) {
   Condition condition;
   condition.test = Test::kMatches;
   condition.left = std::move(left);
-  TRIBUTARY_ASSIGN(condition.regex, compile_regex(pattern.name, re2::RE2::Quiet, column));
+  TRIBUTARY_ASSIGN(condition.regex, compile_regex(pattern.name, column));
   return condition;
 }
 

@@ -31,14 +31,19 @@ constexpr Spelling kOtherOptions[] = {
     {"", "--consumer.config", "use --command-config"},
     {"", "--producer.config", "use --command-config"},
     {"", "--execute", "leave --execute out: a command acts at once, unless you add --dry-run"},
+    {"consume", "-c", "use --num"},
+    {"consume", "-e", "use --offset :end"},
     {"consume", "--include", "use --regex"},
     {"consume", "--isolation-level", "use --read-committed"},
+    {"consume", "--meta-only", R"(use --format, such as -f '%p %o %d\n')"},
+    {"consume", "--pretty-print", "use --format json, which prints a line for each record"},
     {"consume", "--property", R"(use --format, such as -f '%k\t%v\n')"},
     {"consume", "--timeout-ms", "use --offset :end to stop at the end"},
     {"produce", "--property", R"(use --format, such as -f '%k\t%v\n')"},
     {"group", "--describe", "use 'tributary group describe GROUP'"},
     {"group", "--list", "use 'tributary group list'"},
     {"group", "--reset-offsets", "use 'tributary group seek GROUP'"},
+    {"group describe", "--all-groups", "use --regex '.*', or 'tributary group list --lag'"},
     {"topic", "--alter", "use 'tributary topic alter-config' or 'topic add-partitions'"},
     {"topic", "--create", "use 'tributary topic create TOPIC'"},
     {"topic", "--delete", "use 'tributary topic delete TOPIC'"},
@@ -57,7 +62,9 @@ std::vector<std::string> respell(const CLI::App& program, std::vector<std::strin
   if (wrong.word == "help") {
     words.erase(verb);
     words.emplace_back("--help");
-  } else if (wrong.word == "version" && wrong.command == "tributary") {
+    return respell(program, std::move(words));
+  }
+  if (wrong.word == "version" && wrong.command == "tributary") {
     *verb = "--version";
   } else if ((wrong.word == "consume" || wrong.word == "produce") && wrong.command == "tributary topic") {
     words.erase(std::find(std::make_reverse_iterator(verb), words.rend(), "topic").base() - 1);

@@ -20,6 +20,7 @@ class SpellingsTest : public testing::Test {
 TEST_F(SpellingsTest, ThoseOfRpk_AreTranslated) {
   EXPECT_EQ(respelled(""), "--help");
   EXPECT_EQ(respelled("help topic create"), "topic create --help");
+  EXPECT_EQ(respelled("help topic consume"), "consume --help");
   EXPECT_EQ(respelled("version"), "--version");
   EXPECT_EQ(respelled("--user topic topic -X a:1 consume topic --format json"),
             "--user topic -X a:1 consume topic --format json");

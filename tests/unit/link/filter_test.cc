@@ -60,6 +60,13 @@ TEST_F(FilterTest, Contains_LooksAtKeyValueAndHeadersInAnyCase) {
   EXPECT_FALSE(keeps(R"(contains(""))", {.key = std::nullopt, .value = std::nullopt}));
 }
 
+TEST_F(FilterTest, Contains_FindsWhatJsonHasEscaped) {
+  const Given given{.value = R"({"a": "M\u00FCller \ud83d\ude00", "b": "a:\/\/b\u0026c", "c": "C:\\temp"})"};
+  for (const char* text : {"müller 😀", "a://b&c", R"(C:\temp)"})
+    EXPECT_TRUE(keeps(fmt::format("contains(\"{}\")", text), given)) << text;
+  EXPECT_FALSE(keeps(R"(contains("möller"))", given));
+}
+
 TEST_F(FilterTest, Contains_FindsNumbersAsJavaWritesThem) {
   using namespace std::string_literals;
   EXPECT_TRUE(keeps(R"(contains("4711"))", {.key = "\0\0\0\0\0\0\x12\x67"s}));

@@ -35,6 +35,23 @@ TEST(TypedFilter, Words_MustAllBeInTheRecord) {
                    {"key", R"(contains("key"))"}});
 }
 
+TEST(TypedFilter, PastedText_IsNoCondition) {
+  expect_readings({{"https://a.b/c?d=1&e=2", R"(contains("https://a.b/c?d=1&e=2"))"},
+                   {"YWJjZA==", R"(contains("YWJjZA=="))"},
+                   {"List<String>", R"(contains("List<String>"))"},
+                   {"a -> b", R"(contains("a") and contains("->") and contains("b"))"},
+                   {"\u201ca b\u201d\u00a0", R"(contains("a b"))"},
+                   {"level=error", R"((contains("level=error") or json("/level") == "error"))"},
+                   {"url = https://a.b", R"(json("/url") == "https://a.b")"}});
+}
+
+TEST(TypedFilter, Negations_AreTheOpposite) {
+  expect_readings({{"status NOT IN ('ok')", R"(not json("/status") in ("ok"))"},
+                   {"a status not contains ok", R"(contains("a") and not json("/status") =~ "(?i)ok")"},
+                   {"id != 7", R"(not json("/id") in (7, "7"))"},
+                   {"value = null or user !== null", R"(not value exists or json("/user") exists)"}});
+}
+
 TEST(TypedFilter, Conditions_TakeTheSpellingsOfOtherLanguages) {
   expect_readings(
       {{"orderId == 4711", R"(json("/orderId") in (4711, "4711"))"},
@@ -44,6 +61,8 @@ TEST(TypedFilter, Conditions_TakeTheSpellingsOfOtherLanguages) {
        {"a.b[0].c >= -1.5 AND paid = true", R"(json("/a/b/0/c") >= -1.5 and json("/paid") == true)"},
        {"value.event <> 'win' || !(partition < 2)", R"(json("/event") != "win" or not (partition < 2))"},
        {"value contains a.b", R"(value =~ "(?i)a\\.b")"},
+       {"headers.trace-id === a", R"(header("trace-id") == "a")"},
+       {R"("paid" = True)", R"(json("/paid") == true)"},
        {"header('trace') = 7", R"(header("trace") == "7")"},
        {"country IN (DE, 'F R', 3)", R"(json("/country") in ("DE", "F R", 3))"},
        {"4711 and coupon exists", R"(contains("4711") and json("/coupon") exists)"},
@@ -54,7 +73,8 @@ TEST(TypedFilter, Mistakes_AreNamedWithExamples) {
   EXPECT_THAT(reading_of("key  =="), testing::StartsWith("filter, column 8: expected a field or a constant"));
   EXPECT_THAT(reading_of("price >"),
               testing::HasSubstr(R"(not the end of the filter, in: json("/price") >.)"));
-  for (const char* text : {"price >", "= 5", "(a = 1", "a in (1, 2", "timestamp > noon", "\xff"})
+  for (const char* text : {"price >", "= 5", "(a = 1", "a in (1, 2", "timestamp > noon", "items[*].sku = a",
+                           "total > 1,000", "\xff"})
     EXPECT_THAT(reading_of(text), testing::HasSubstr("a condition such as")) << text;
 }
 

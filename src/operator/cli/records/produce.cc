@@ -165,6 +165,8 @@ Result<bool> send_all(const ProduceOptions& options, const Headers& headers, con
     const OutgoingRecord record = to_record(options, headers, std::move(**read));
     if (record.topic.empty())
       return fail(Errc::kCorruption, fmt::format("{} {} names no topic", reader.unit(), record.number));
+    if (options.keep_partitions && record.partition < 0)
+      return fail(Errc::kCorruption, fmt::format("{} {} names no partition", reader.unit(), record.number));
     TRIBUTARY_ASSIGN(const bool known, topics.contains(record.topic));
     if (!known) return false;
     producer.send(record);

@@ -180,17 +180,23 @@ Result<std::optional<InputRecord>> RecordReader::read_record() {
   if (by_lengths_) return read_fields();
   TRIBUTARY_ASSIGN(const std::string piece, read_until(terminator_, EndOfInput::kAllowed));
   TRIBUTARY_TRY(end_of_input());
-  if (piece.empty() && lines_ && (json_ || format_.size() > 1)) return std::nullopt;
+  if (json_ ? trim(piece).empty() : piece.empty() && lines_ && format_.size() > 1) return std::nullopt;
   return json_ ? parse_json_line(piece) : parse_piece(piece);
 }
 
-Result<InputRecord> RecordReader::parse_json_line(std::string_view line) const {
+Result<InputRecord> RecordReader::parse_json_line(std::string_view line) {
   auto parsed = ops::from_json_line(line);
   if (!parsed) return bad(parsed.error().message);
   const auto bytes_in = [](std::optional<ops::Field>& field) {
     return field ? std::optional(std::move(field->bytes)) : std::nullopt;
   };
   ops::Record& whole = parsed->record;
+  // In reverse order, old values of a key would replace newer ones, and its tombstone.
+  if (whole.offset >= 0 &&
+      std::exchange(last_offsets_[{parsed->topic, whole.partition}], whole.offset) > whole.offset)
+    return bad(
+        "its offset is below that of an earlier line; export the oldest records first, or remove the "
+        "offsets");
   InputRecord record;
   if (!parsed->topic.empty()) record.topic = parsed->topic;
   if (whole.partition >= 0) record.partition = whole.partition;

@@ -4,6 +4,7 @@
 // by field, so that keys and values may hold any byte. A record longer than the limit is an error. One
 // thread.
 #pragma once
+#include <map>
 #include <memory>
 #include <optional>
 #include <streambuf>
@@ -47,7 +48,7 @@ class RecordReader {
   Status end_of_input() const;
   Result<std::optional<InputRecord>> read_record();
   Result<InputRecord> parse_piece(std::string_view piece) const;
-  Result<InputRecord> parse_json_line(std::string_view line) const;
+  Result<InputRecord> parse_json_line(std::string_view line);
   Result<InputRecord> read_fields();
   Result<std::string> read_exactly(size_t size);
   enum class EndOfInput { kRefused, kAllowed };
@@ -65,6 +66,7 @@ class RecordReader {
   std::unique_ptr<TextStream> text_;
   std::streambuf* in_;
   size_t max_bytes_;
+  std::map<std::pair<std::string, int32_t>, Offset> last_offsets_;  // in lines of JSON
   uint64_t number_ = 0;  // the number of the current record, from 1
 };
 

@@ -170,11 +170,12 @@ std::string to_json_line(std::string_view topic, const Record& record) {
 // Other JSON must not pass for a tombstone.
 Result<RecordOfTopic> from_json_line(std::string_view line) {
   nlohmann::json json = read_json(line);
-  if (!json.is_object()) return fail(Errc::kInvalidArgument, "it is not a JSON object");
+  if (!json.is_object()) return fail(Errc::kInvalidArgument, "it is not a JSON object in UTF-8 on one line");
   LineMembers members(json);
   if (!members.has_field("value"))
-    return fail(Errc::kInvalidArgument,
-                "it has no 'value'; to write each line as a value, leave --format out");
+    return fail(
+        Errc::kInvalidArgument,
+        "it has no 'value', as the lines of consume have; --format '%v\\n' writes whole lines as values");
   Record record;
   TRIBUTARY_ASSIGN(const auto topic, members.take_field("topic"));
   TRIBUTARY_ASSIGN(const int64_t partition, members.take_number("partition", INT32_MAX));

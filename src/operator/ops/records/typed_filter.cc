@@ -17,7 +17,7 @@ const re2::RE2& plain_word() {
 
 const re2::RE2& part_of_condition() {
   static const re2::RE2 kPart(
-      R"re(\s*(?:("(?:[^"\\]|\\.)*"|'[^']*')|([=!<>]=|=~|<>|&&|\|\||[=<>(),]|[^\s=!<>(),&|]+|\S)))re");
+      R"re(\s*(?:("(?:[^"\\]|\\.)*"|'[^']*')|([=!]==|[=!<>]=|=~|<>|&&|\|\||[=<>(),]|[^\s=!<>(),&|]+|\S)))re");
   return kPart;
 }
 
@@ -61,10 +61,13 @@ std::string as_filter_string(const std::string& word) {
   return word.starts_with('"') && has_quotes(word) ? word : filter_string(without_quotes(word));
 }
 
-// order.items[0] becomes json("/order/items/0").
-std::string as_json_field(const std::string& word) {
-  static const re2::RE2 kRoot(R"(^(?:value\.|\$\.|\.|/))"), kStep(R"(\]?[.\[])");
+// order.items[0] becomes json("/order/items/0"). Null: it is no path of one field.
+std::optional<std::string> as_record_field(const std::string& word) {
+  static const re2::RE2 kHeader(R"(\.?headers?\.(.+))"), kRoot(R"(^(?:\.?value\.|\$\.|\.|/))"),
+      kStep(R"(\]?[.\[])"), kPath(R"([^*\[\]]+(?:\[\d+\][^*\[\]]*)*)");
   std::string path = word;
+  if (re2::RE2::FullMatch(word, kHeader, &path)) return fmt::format("header({})", filter_string(path));
+  if (!re2::RE2::FullMatch(word, kPath)) return std::nullopt;
   re2::RE2::Replace(&path, kRoot, "");
   if (path.ends_with(']')) path.pop_back();
   re2::RE2::GlobalReplace(&path, kStep, "/");
@@ -72,7 +75,19 @@ std::string as_json_field(const std::string& word) {
 }
 
 bool is_comparator(const std::string& word) {
-  return is_among(word, {"=", "==", "!=", "<>", "<", "<=", ">", ">=", "=~"});
+  return is_among(word, {"=", "==", "===", "!=", "!==", "<>", "<", "<=", ">", ">=", "=~"});
+}
+
+// URLs, tags, arrows and base64 have the signs of comparisons.
+bool has_pasted_text(const SearchWords& words) {
+  static const re2::RE2 kPasted(
+      R"(^[^="'(]*://|^[^"']*</?[A-Za-z]\w*>|^<[A-Za-z]|^[-=]>$|^[A-Za-z0-9+/]{6,}==?$)");
+  for (size_t i = 0; i < words.size(); ++i) {
+    const bool is_operand = i > 0 && (is_comparator(words[i - 1]) || words[i - 1] == "contains");
+    const bool has_operand = words[i].ends_with('=') && i + 1 < words.size();
+    if (!is_operand && !has_operand && re2::RE2::PartialMatch(words[i], kPasted)) return true;
+  }
+  return false;
 }
 
 bool is_function(const std::string& word) { return is_among(word, {"json", "header", "sample", "contains"}); }
@@ -119,7 +134,8 @@ std::string filter_of_words(const SearchWords& words) {
 // Rewrites the parts one by one. What makes no sense is passed on, and the compiler names it.
 class ConditionWriter {
  public:
-  explicit ConditionWriter(SearchWords parts) : parts_(std::move(parts)) {}
+  explicit ConditionWriter(std::string_view typed)
+      : typed_(typed), parts_(cut_search(typed, part_of_condition())) {}
 
   bool has_condition() const {
     for (size_t i = 0; i < parts_.size(); ++i) {
@@ -156,11 +172,21 @@ class ConditionWriter {
     return is_comparator(word) || is_among(word, {"starts_with", "exists"});
   }
 
+  bool is_negated_at(size_t index) const {
+    return to_lower(part_at(index)) == "not" && is_operator_at(index + 1);
+  }
+
   void write_term() {
-    if (is_comparator(parts_[at_])) return out_.connect(take());
-    if (!is_call_at(at_) && !is_operator_at(at_ + 1)) return out_.word(take());
-    const std::string left = take_field();
-    out_.term(is_operator_at(at_) ? fmt::format("{} {}", left, take_test(left)) : left);
+    if (is_comparator(parts_[at_]) || parts_[at_] == ",") return out_.connect(take());
+    if (!is_call_at(at_) && !is_operator_at(at_ + 1) && !is_negated_at(at_ + 1)) return out_.word(take());
+    const std::string joined = part_at(at_) + "=" + part_at(at_ + 2), left = take_field();
+    if (is_negated_at(at_)) out_.open(to_lower(take()));
+    if (!is_operator_at(at_)) return out_.term(left);
+    // level=error may also be a part of a line of a log.
+    const bool may_be_text = left.starts_with("json(") && part_at(at_) == "=" && at_ + 1 < parts_.size() &&
+                             typed_.find(joined) != std::string_view::npos;
+    const std::string test = take_test(left);
+    out_.term(may_be_text ? fmt::format("(contains({}) or {})", filter_string(joined), test) : test);
   }
 
   std::string take_field() {
@@ -169,27 +195,29 @@ class ConditionWriter {
       return name + take_list(name == "sample" ? "" : "key");
     }
     std::string word = take();
-    if (has_quotes(word)) return as_filter_string(word);
-    return is_among(word, {"key", "value", "timestamp", "partition"}) || is_numeral(word)
-               ? word
-               : as_json_field(word);
+    if (is_among(word, {"key", "value", "timestamp", "partition"}) || is_numeral(word)) return word;
+    return as_record_field(without_quotes(word)).value_or(word);
   }
 
   std::string take_test(const std::string& left) {
     std::string test = to_lower(take());
-    if (test == "=") test = "==";
-    if (test == "<>") test = "!=";
-    if (test == "exists" || at_ >= parts_.size()) return test;
-    if (test == "in") return "in " + take_list(left);
+    if (test == "=" || test == "===") test = "==";
+    if (test == "<>" || test == "!==") test = "!=";
+    const auto with = [&](std::string_view right) { return fmt::format("{} {} {}", left, test, right); };
+    if (test == "exists" || at_ >= parts_.size()) return fmt::format("{} {}", left, test);
+    if (test == "in") return with(take_list(left));
     if (test == "contains")
-      return "=~ " + filter_string("(?i)" + re2::RE2::QuoteMeta(without_quotes(take())));
-    if (test == "=~" || test == "starts_with") return fmt::format("{} {}", test, as_filter_string(take()));
-    if (is_call_at(at_)) return fmt::format("{} {}", test, take_field());
+      return fmt::format("{} =~ {}", left,
+                         filter_string("(?i)" + re2::RE2::QuoteMeta(without_quotes(take()))));
+    if (test == "=~" || test == "starts_with") return with(as_filter_string(take()));
+    if (is_call_at(at_)) return with(take_field());
     const std::string word = take();
+    if (test != "==" && test != "!=") return with(constant_for(left, word));
+    if (to_lower(word) == "null") return fmt::format("{}{} exists", test == "==" ? "not " : "", left);
     // Ids are numbers in some records and strings in others.
-    if (test == "==" && left.starts_with("json(") && is_numeral(word))
-      return fmt::format("in ({0}, \"{0}\")", word);
-    return fmt::format("{} {}", test, constant_for(left, word));
+    if (left.starts_with("json(") && is_numeral(word))
+      return fmt::format("{0}{1} in ({2}, \"{2}\")", test == "!=" ? "not " : "", left, word);
+    return with(constant_for(left, word));
   }
 
   std::string take_list(const std::string& left) {
@@ -203,18 +231,24 @@ class ConditionWriter {
 
   static std::string constant_for(const std::string& left, const std::string& word) {
     const bool is_text = left == "key" || left == "value" || left.starts_with("header(");
-    return !is_text && (is_numeral(word) || word == "true" || word == "false") ? word
-                                                                               : as_filter_string(word);
+    const bool is_bare = is_numeral(word) || is_among(word, {"true", "false", "True", "False"});
+    return !is_text && is_bare ? to_lower(word) : as_filter_string(word);
   }
 
+  const std::string_view typed_;
   const SearchWords parts_;
   size_t at_ = 0;
   FilterWriter out_;
 };
 
-std::string to_filter_language(std::string_view typed) {
-  ConditionWriter conditions(cut_search(typed, part_of_condition()));
-  return conditions.has_condition() ? conditions.write() : filter_of_words(cut_search(typed, plain_word()));
+// Chats and word processors replace quotes and blanks.
+std::string to_filter_language(std::string typed) {
+  static const re2::RE2 kQuote(R"([\x{201c}-\x{201e}])"), kBlank(R"(\x{a0})");
+  re2::RE2::GlobalReplace(&typed, kQuote, "\"");
+  re2::RE2::GlobalReplace(&typed, kBlank, " ");
+  const SearchWords words = cut_search(typed, plain_word());
+  ConditionWriter conditions(typed);
+  return conditions.has_condition() && !has_pasted_text(words) ? conditions.write() : filter_of_words(words);
 }
 
 std::string without_blanks(std::string text) {
@@ -230,7 +264,7 @@ Result<TypedFilter> parse_typed_filter(std::string_view typed) {
   if (exact) return TypedFilter{std::string(typed), std::move(*exact)};
   std::string fault = exact.error().message;
   if (typed.size() <= kLongestRewritten && is_utf8(typed)) {
-    std::string text = to_filter_language(typed);
+    std::string text = to_filter_language(std::string(typed));
     auto rewritten = link::Filter::compile(text);
     if (rewritten) return TypedFilter{std::move(text), std::move(*rewritten)};
     if (without_blanks(text) != without_blanks(std::string(typed)))
