@@ -497,7 +497,7 @@ paths:
         - {$ref: '#/components/parameters/descending'}
         - {$ref: '#/components/parameters/offset'}
         - {$ref: '#/components/parameters/limit'}
-        - {name: sort, in: query, schema: {type: string, enum: [name, state]}}
+        - {name: sort, in: query, schema: {type: string, enum: [name, state, lag]}}
         - {name: state, in: query, schema: {type: string}, description: Such as `Stable`.}
         - {name: activity, in: query, schema: {type: boolean}, description: Adds the lag.}
       responses:

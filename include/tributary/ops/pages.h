@@ -62,7 +62,7 @@ struct GroupRow {
   ListedGroup group;
   std::optional<GroupActivity> activity = {};
 };
-struct GroupPageOptions : PageOptions {  // sorts by name or state
+struct GroupPageOptions : PageOptions {  // sorts by name, state or lag
   std::string state;
   bool activity = false;
 };

@@ -17,6 +17,7 @@ const COLUMNS: Column<GroupRow>[] = [
   { title: "Coordinator", look: "minor", cell: ({ coordinator }) => `Broker ${coordinator}` },
   {
     title: "Lag in records",
+    sort: "lag",
     look: "number",
     cell: ({ activity }) => (
       <div className="trend">

@@ -59,6 +59,18 @@ Result<std::vector<TopicRow>> topic_rows_by_size(Session& session, const TopicPa
   return rows;
 }
 
+Status add_lags(Session& session, std::vector<GroupRow>& rows, size_t most_points) {
+  std::vector<std::string> names;
+  names.reserve(rows.size());
+  for (const GroupRow& row : rows) names.push_back(row.group.name);
+  TRIBUTARY_ASSIGN(auto activity, read_group_activity(session, names, most_points));
+  for (GroupRow& row : rows) {
+    if (const auto found = activity.find(row.group.name); found != activity.end())
+      row.activity = std::move(found->second);
+  }
+  return {};
+}
+
 // Each leader is asked by itself, so that a silent one leaves only its own partitions without offsets.
 void add_offsets(Session& session, const std::string& topic, int32_t leader,
                  std::vector<PartitionRow>& rows) {
@@ -134,16 +146,16 @@ Result<Page<GroupRow>> group_page(Session& session, const GroupPageOptions& opti
   if (options.sort == "state")
     std::ranges::sort(rows, {},
                       [](const GroupRow& row) { return std::tie(row.group.state, row.group.name); });
+  if (options.sort == "lag" && !rows.empty()) {
+    TRIBUTARY_TRY(add_lags(session, rows, 1));
+    std::ranges::sort(rows, {}, [](const GroupRow& row) {
+      return std::pair(row.activity ? row.activity->last.lag.value_or(-1) : -1,
+                       std::string_view(row.group.name));
+    });
+  }
   Page<GroupRow> page = page_of(std::move(rows), options);
   if (!options.activity || page.items.empty()) return page;
-  std::vector<std::string> names;
-  names.reserve(page.items.size());
-  for (const GroupRow& row : page.items) names.push_back(row.group.name);
-  TRIBUTARY_ASSIGN(auto activity, read_group_activity(session, names, kPointsOfSparkline));
-  for (GroupRow& row : page.items) {
-    if (const auto found = activity.find(row.group.name); found != activity.end())
-      row.activity = found->second;
-  }
+  TRIBUTARY_TRY(add_lags(session, page.items, kPointsOfSparkline));
   return page;
 }
 

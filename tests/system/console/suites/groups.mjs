@@ -36,6 +36,14 @@ export const tests = {
     await shows(region(page, "Lag in records"), /Now\s*0/);
   },
 
+  async "sorts groups by their lag, the worst first"({ cluster, open }) {
+    for (const [name, offset] of Object.entries({ a: 50, b: 0, c: 91 }))
+      await commit(cluster, `sorted-${name}`, offset);
+    const page = await open(cluster.url("groups?q=sorted"));
+    await press(page, "Lag in records");
+    await becomes(() => column(table(page, "Groups"), "Name"), ["sorted-b", "sorted-a", "sorted-c"]);
+  },
+
   async "names the records that were deleted unread"({ cluster, open }) {
     await createOrders(cluster, "trimmed", 100);
     await cluster.tool("group", "seek", "late", "--topics", "trimmed", "--to-offset", 10);
