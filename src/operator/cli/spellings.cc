@@ -56,7 +56,6 @@ std::string_view option_in(std::string_view word) { return word.substr(0, word.f
 }  // namespace
 
 std::vector<std::string> respell(const CLI::App& program, std::vector<std::string> words) {
-  if (words.empty()) return {"--help"};
   const WrongVerb wrong = find_wrong_verb(program, words);
   const auto verb = words.begin() + static_cast<std::ptrdiff_t>(wrong.index);
   if (wrong.word == "help") {

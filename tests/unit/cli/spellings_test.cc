@@ -18,7 +18,6 @@ class SpellingsTest : public testing::Test {
 };
 
 TEST_F(SpellingsTest, ThoseOfRpk_AreTranslated) {
-  EXPECT_EQ(respelled(""), "--help");
   EXPECT_EQ(respelled("help topic create"), "topic create --help");
   EXPECT_EQ(respelled("help topic consume"), "consume --help");
   EXPECT_EQ(respelled("version"), "--version");
