@@ -1,5 +1,6 @@
 """Three brokers beyond their usual work: more load than they can take, and 100,000 replicas."""
 import json
+import os
 import subprocess
 import time
 from collections.abc import Callable
@@ -35,21 +36,30 @@ def rate_of(result: dict) -> float:
     return result["sent"]["requests"] / result["seconds"]
 
 
+def rest(cluster: Quorum) -> None:
+    seconds_to_health(cluster)
+    os.sync()
+    if not cluster.quick:
+        machine.touch_memory(6 << 30)
+
+
 def flood(acks: int) -> Callable:
     """200 producers offer three times the peak. One more sends a little, and is timed. What was offered is all sent in the end.
 
     The requests are small. With large ones the peak would be that of the page cache, and the flood would measure the disk.
+    The peak is that of the best of four ways to send, and lasts as long as the flood: a short one would leave work for later.
     """
     def measure(cluster: Quorum) -> dict:
         seconds = 0.3 if cluster.quick else 8
         for topic in ("bench", "light"):
             cluster.create(topic, 12)
         load = {"topic": "bench", "partitions": 12, "batch_bytes": 400, "acks": acks}
-        peak = max(rate_of(cluster.loadgen("produce", seconds=seconds / 3, connections=count, depth=depth, **load))
-                   for count, depth in ((4, 16), (32, 16), (200, 5), (200, 32)))
-        seconds_to_health(cluster)
-        if not cluster.quick:
-            machine.touch_memory(6 << 30)  # the peak had such pages, too
+        rates = {(count, depth): rate_of(cluster.loadgen("produce", seconds=seconds / 8, connections=count, depth=depth, **load))
+                 for count, depth in ((4, 16), (32, 16), (200, 5), (200, 32))}
+        count, depth = max(rates, key=rates.__getitem__)
+        rest(cluster)
+        peak = rate_of(cluster.loadgen("produce", seconds=3 * seconds, connections=count, depth=depth, **load))
+        rest(cluster)
         before, most_kb = logged(cluster, *TROUBLES), 0
         light = cluster.loadgen_started("produce", topic="light", partitions=12, rate=20, seconds=2 * seconds, acks=-1)
         with cluster.loadgen_started("produce", rate=3 * peak, seconds=seconds, connections=200, **load) as heavy:
