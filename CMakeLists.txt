@@ -40,10 +40,12 @@ tributary_room(core/control COLD FOLDERS image plans controller
 tributary_room(core/coordinator COLD LINKS tributary_wire rocksdb)
 tributary_room(core/group FOLDERS modern consumer streams LINKS tributary_coordinator)
 tributary_room(core/txn LINKS tributary_coordinator)
-tributary_room(core/link LINKS tributary_replica tributary_control simdjson nlohmann_json::nlohmann_json)
-tributary_room(core/declared COLD LINKS tributary_link tributary_crypto)
 tributary_room(core/formats COLD LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
-tributary_room(core/archive COLD LINKS tributary_storage tributary_formats cctz nlohmann_json::nlohmann_json)
+tributary_room(core/schema FOLDERS avro protobuf json store COLD_FOLDERS protobuf json store
+               LINKS tributary_formats tributary_crypto protobuf)
+tributary_room(core/link LINKS tributary_replica tributary_control tributary_schema simdjson nlohmann_json::nlohmann_json)
+tributary_room(core/declared COLD LINKS tributary_link tributary_crypto)
+tributary_room(core/archive COLD LINKS tributary_storage tributary_schema cctz nlohmann_json::nlohmann_json)
 
 tributary_room(io/transport LINKS tributary_config tributary_security tributary_crypto ssl)
 tributary_room(io/http COLD LINKS tributary_base curl nlohmann_json::nlohmann_json)
