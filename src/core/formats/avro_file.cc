@@ -2,7 +2,7 @@
 
 #include <isa-l.h>
 
-#include "avro_encoding.h"
+#include "tributary/formats/avro_encoding.h"
 
 namespace tributary::formats {
 namespace {

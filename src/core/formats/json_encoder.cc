@@ -4,8 +4,8 @@
 
 #include <cmath>
 
-#include "avro_encoding.h"
-#include "logical_values.h"
+#include "tributary/formats/avro_encoding.h"
+#include "tributary/formats/logical_values.h"
 
 namespace tributary::formats {
 namespace {

@@ -1,4 +1,4 @@
-#include "logical_values.h"
+#include "tributary/formats/logical_values.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "parquet_runs.h"
 
-#include "avro_encoding.h"
+#include "tributary/formats/avro_encoding.h"
 
 namespace tributary::formats {
 

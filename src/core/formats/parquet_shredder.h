@@ -4,9 +4,9 @@
 #pragma once
 #include <vector>
 
-#include "avro_encoding.h"
 #include "parquet_column.h"
 #include "parquet_schema.h"
+#include "tributary/formats/avro_encoding.h"
 
 namespace tributary::formats {
 

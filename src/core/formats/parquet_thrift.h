@@ -9,7 +9,7 @@
 #pragma once
 #include <vector>
 
-#include "avro_encoding.h"
+#include "tributary/formats/avro_encoding.h"
 
 namespace tributary::formats {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "avro_encoding.h"
+#include "tributary/formats/avro_encoding.h"
 
 namespace tributary::formats {
 namespace {

@@ -6,9 +6,9 @@
 #include <map>
 #include <set>
 
-#include "avro_encoding.h"
 #include "logical_types.h"
 #include "tributary/base/text_input.h"
+#include "tributary/formats/avro_encoding.h"
 #include "tributary/formats/json_encoder.h"
 #include "tributary/formats/row_writer.h"
 
