@@ -37,6 +37,17 @@ inline std::vector<uint8_t> latin1_to_utf8(ByteView text) {
   return utf8;
 }
 
+// `text` must be UTF-8. Returns null if it has a character above U+00FF.
+inline std::optional<std::vector<uint8_t>> utf8_to_latin1(std::string_view text) {
+  std::vector<uint8_t> bytes;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const auto lead = static_cast<uint8_t>(text[i]);
+    if (lead > 0xc3) return std::nullopt;
+    bytes.push_back(lead < 0x80 ? lead : static_cast<uint8_t>((lead << 6) | (text[++i] & 0x3f)));
+  }
+  return bytes;
+}
+
 // Reads what these functions have written; nothing is checked.
 class AvroInput {
  public:

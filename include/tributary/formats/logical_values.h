@@ -1,15 +1,22 @@
-// Reads the values of Avro's logical types from text.
+// Avro's logical types, and their values as text.
 #pragma once
 #include <cstdint>
 #include <optional>
 #include <string_view>
 #include <vector>
 
+#include "tributary/formats/value_schema.h"
+
 namespace tributary::formats {
+
+// Gives `type` the logical type of this name, if it can have it with that precision and scale. Returns false
+// if the name is known and the rest is invalid.
+bool set_logical_type(std::string_view name, int32_t precision, int32_t scale, ValueSchema::Type& type);
 
 inline constexpr int64_t kSecondsPerDay = 86'400;
 
 constexpr int64_t units_per_second(int scale) { return scale == 0 ? 1 : 10 * units_per_second(scale - 1); }
+constexpr int64_t units_per_day(int scale) { return kSecondsPerDay * units_per_second(scale); }
 
 // Reads 2024-05-01, or 2024-05-01T10:00:00 with optional fraction and zone. Without a zone, the time is UTC.
 // Returns the time since 1970 in units of 10^-scale seconds; further digits are cut off. With `is_local`,
@@ -17,6 +24,8 @@ constexpr int64_t units_per_second(int scale) { return scale == 0 ? 1 : 10 * uni
 std::optional<int64_t> read_timestamp(std::string_view text, int scale, bool is_local);
 // Reads 10:00:00 with an optional fraction, in the same units.
 std::optional<int64_t> read_time_of_day(std::string_view text, int scale);
+// Reads a date, a time of day or a timestamp, as `logical` says.
+std::optional<int64_t> read_time(std::string_view text, ValueSchema::Logical logical, int scale);
 
 // Reads a number such as -12.5 or 1e-3, and returns it multiplied by 10^scale: in two's complement, the
 // highest byte first, as short as possible. Returns null if that would lose a digit or exceed the precision.

@@ -23,6 +23,7 @@ enum class Type : uint8_t { kAvro, kProtobuf, kJson };
 std::string_view name_of(Type type);
 std::optional<Type> type_named(std::string_view name);
 
+class Seeker;
 class Schema;
 using SchemaPtr = std::shared_ptr<const Schema>;
 
@@ -63,6 +64,8 @@ class Schema {
   // Returns the Avro schema of a record into which formats::JsonEncoder puts what to_json() makes of such
   // data. Fails with kUnsupported if there is none.
   virtual Result<std::string> columns(ByteView data) const = 0;
+  // Null if fields can be found only in what to_json() makes. It lives as long as the schema.
+  virtual const Seeker* seeker() const { return nullptr; }
 
  protected:
   explicit Schema(std::vector<Import> imports) : imports_(std::move(imports)) {}

@@ -75,7 +75,8 @@ class JsonWalk {
     const bool is_text = json.get(text) == simdjson::SUCCESS;
     if (type.logical == Logical::kUuid && type.kind == Kind::kString)
       return read_uuid(text) && put_string(json);
-    if (type.logical == Logical::kTimeOfDay && !is_text) return put_integer(json, 0, units_per_day(type) - 1);
+    if (type.logical == Logical::kTimeOfDay && !is_text)
+      return put_integer(json, 0, units_per_day(type.scale) - 1);
     if (rules_ == JsonRules::kDefault) return put_plain(type, json);
     if (type.logical == Logical::kDecimal)
       return put_decimal(type, is_text ? std::string(text) : digits_of(json));
@@ -86,21 +87,8 @@ class JsonWalk {
     return bytes.has_value();
   }
 
-  static int64_t units_per_day(const ValueSchema::Type& type) {
-    return kSecondsPerDay * units_per_second(type.scale);
-  }
-
   bool put_time(const ValueSchema::Type& type, std::string_view text) {
-    std::optional<int64_t> time;
-    if (type.logical == Logical::kTimeOfDay) {
-      time = read_time_of_day(text, type.scale);
-      if (time >= units_per_day(type)) return false;
-    } else if (type.logical == Logical::kDate) {
-      constexpr int64_t kDayMs = kSecondsPerDay * 1000;
-      if (const auto ms = read_timestamp(text, 3, false); ms && *ms % kDayMs == 0) time = *ms / kDayMs;
-    } else {
-      time = read_timestamp(text, type.scale, type.logical == Logical::kLocalTimestamp);
-    }
+    const std::optional<int64_t> time = read_time(text, type.logical, type.scale);
     if (time) put_long(out_, *time);
     return time.has_value();
   }
@@ -175,14 +163,10 @@ class JsonWalk {
   bool put_latin1(const ValueSchema::Type& type, const element& json) {
     std::string_view text;
     if (json.get(text) != simdjson::SUCCESS) return false;
-    const auto size = std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; });
-    if (type.kind == Kind::kBytes) put_long(out_, size);
-    if (type.kind == Kind::kFixed && size != type.size) return false;
-    for (size_t i = 0; i < text.size(); ++i) {
-      const auto lead = static_cast<uint8_t>(text[i]);
-      if (lead > 0xc3) return false;
-      out_.push_back(lead < 0x80 ? lead : static_cast<uint8_t>((lead << 6) | (text[++i] & 0x3f)));
-    }
+    const auto bytes = utf8_to_latin1(text);
+    if (!bytes || (type.kind == Kind::kFixed && std::ssize(*bytes) != type.size)) return false;
+    if (type.kind == Kind::kBytes) put_long(out_, std::ssize(*bytes));
+    out_.insert(out_.end(), bytes->begin(), bytes->end());
     return true;
   }
 

@@ -2,6 +2,8 @@
 
 #include <cmath>
 
+#include "tributary/formats/logical_values.h"
+
 namespace tributary::formats {
 namespace {
 
@@ -38,9 +40,7 @@ std::span<const LogicalType> logical_types() {
   return kTypes;
 }
 
-bool take_decimal(const nlohmann::ordered_json& schema, ValueSchema::Type& type) {
-  const int32_t precision = count_in(schema, "precision");
-  const int32_t scale = schema.contains("scale") ? count_in(schema, "scale") : 0;
+bool set_decimal(int32_t precision, int32_t scale, ValueSchema::Type& type) {
   if (precision < 1 || scale < 0 || scale > precision) return false;
   if (type.kind == ValueSchema::Kind::kFixed && precision > (8.0 * type.size - 1) * std::log10(2.0))
     return false;
@@ -58,22 +58,29 @@ int32_t count_in(const nlohmann::ordered_json& schema, const char* attribute) {
   return is_count ? found->get<int32_t>() : -1;
 }
 
+bool set_logical_type(std::string_view name, int32_t precision, int32_t scale, ValueSchema::Type& type) {
+  bool is_known = false;
+  for (const LogicalType& known : logical_types()) {
+    if (known.name != name) continue;
+    is_known = true;
+    if (known.kind != type.kind || (known.size > 0 && known.size != type.size)) continue;
+    type.scale = known.scale;
+    if (known.logical == ValueSchema::Logical::kDecimal && !set_decimal(precision, scale, type)) break;
+    type.logical = known.logical;
+    return true;
+  }
+  return !is_known;
+}
+
 void take_logical_type(nlohmann::ordered_json& schema, ValueSchema::Type& type) {
   const auto attribute = schema.find("logicalType");
   if (attribute == schema.end()) return;
   const std::string name = attribute->is_string() ? attribute->get<std::string>() : "";
+  const int32_t scale = schema.contains("scale") ? count_in(schema, "scale") : 0;
   // The bytes of a big-decimal have a structure that JSON values would not follow.
-  bool is_harmful = name.empty() || name == "big-decimal";
-  for (const LogicalType& known : logical_types()) {
-    if (known.name != name) continue;
-    is_harmful = true;
-    if (known.kind != type.kind || (known.size > 0 && known.size != type.size)) continue;
-    type.scale = known.scale;
-    if (known.logical == ValueSchema::Logical::kDecimal && !take_decimal(schema, type)) break;
-    type.logical = known.logical;
-    return;
-  }
-  if (is_harmful) schema.erase("logicalType");
+  if (name.empty() || name == "big-decimal" ||
+      !set_logical_type(name, count_in(schema, "precision"), scale, type))
+    schema.erase("logicalType");
 }
 
 }  // namespace tributary::formats

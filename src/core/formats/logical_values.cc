@@ -111,6 +111,17 @@ std::optional<int64_t> read_time_of_day(std::string_view text, int scale) {
   return text.empty() ? clock : std::nullopt;
 }
 
+std::optional<int64_t> read_time(std::string_view text, ValueSchema::Logical logical, int scale) {
+  using enum ValueSchema::Logical;
+  if (logical == kTimeOfDay) {
+    const auto time = read_time_of_day(text, scale);
+    return time < units_per_day(scale) ? time : std::nullopt;
+  }
+  if (logical != kDate) return read_timestamp(text, scale, logical == kLocalTimestamp);
+  const auto ms = read_timestamp(text, 3, false);
+  return ms && *ms % units_per_day(3) == 0 ? std::optional(*ms / units_per_day(3)) : std::nullopt;
+}
+
 std::optional<std::vector<uint8_t>> read_decimal(std::string_view text, int precision, int scale) {
   const bool is_negative = skip(text, '-');
   const auto digits = scaled_digits(text, scale);

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "avro/avro_schema.h"
+
 namespace tributary::schema {
 namespace {
 
@@ -32,7 +34,7 @@ Result<SchemaPtr> parse(Type type, std::string_view text, std::vector<Import> im
   }
   switch (type) {
     case Type::kAvro:
-      break;
+      return parse_avro(text, std::move(imports));
     case Type::kProtobuf:
       break;
     case Type::kJson:

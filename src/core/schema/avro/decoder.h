@@ -1,0 +1,24 @@
+// Reads Avro's binary encoding: all of it as JSON, or single fields. A union has no wrapper in the JSON, and
+// dates and times are numbers.
+#pragma once
+#include "tributary/schema/seeker.h"
+#include "types.h"
+
+namespace tributary::schema::avro {
+
+// As Schema::to_json().
+Status decode(const Node& root, ByteView data, std::string& out);
+
+class FieldSeeker final : public Seeker {
+ public:
+  explicit FieldSeeker(const Node& root) : root_(root) {}
+
+  bool fits(ByteView data) const override;
+  FieldValue seek(ByteView data, std::span<const std::string> path,
+                  std::forward_list<std::string>& texts) const override;
+
+ private:
+  const Node& root_;
+};
+
+}  // namespace tributary::schema::avro
