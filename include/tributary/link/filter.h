@@ -12,9 +12,10 @@
 //   exists                   the field is there; a JSON null is not
 //   key, value               texts, the record's bytes
 //   header("name")           the last header of that name, a text
-//   json("/a/b/0")           a field of the value read as JSON (RFC 6901)
+//   json("/a/b/0")           a field of the value, which is JSON or has a schema (RFC 6901)
 //   timestamp, partition     numbers: milliseconds, and the source's partition
 //   contains("text")         in the key, the value or a header, in any case; a number also as 4 or 8 bytes
+//                            (a key or value with a schema is also searched as JSON)
 //   sample(n)                one record in n, by its source partition and offset
 //   "text" 12 -4.5 true      constants; in texts \" and \\ stand for " and \.
 //
@@ -28,7 +29,17 @@
 #include "tributary/base/result.h"
 #include "tributary/wire/record_batch.h"
 
+namespace tributary::schema {
+class Catalog;
+}
+
 namespace tributary::link {
+
+// Where the schemas of a topic's records are.
+struct TopicSchemas {
+  schema::Catalog* catalog = nullptr;  // null: the ids of schemas mean nothing
+  std::string_view topic = {};         // the subjects are TOPIC-key and TOPIC-value
+};
 
 // What a filter can ask for about a record. The views are only used during evaluate().
 struct FilteredRecord {
@@ -38,12 +49,14 @@ struct FilteredRecord {
   Offset offset = 0;
   // Optional: memory that contains the record. A value with enough of it behind is parsed without a copy.
   ByteView surroundings = {};
+  TopicSchemas schemas = {};
 };
 
 enum class Verdict {
   kKeep,
   kDrop,
-  kUnparsable,  // a field of the value was needed, but the value is not JSON
+  kUnparsable,  // a field of the value was needed, but neither JSON nor a known schema reads the value
+  kUndecided,   // a schema was needed, and the catalog cannot tell now; try again
 };
 
 struct FilterProgram;
@@ -70,6 +83,11 @@ class Filter::Scratch {
  public:
   Scratch();
   ~Scratch();
+
+  // What the catalog said before the last Verdict::kUndecided.
+  const Error& why_undecided() const;
+  // It keeps up to 64 schemas that the catalog has found. After this call it asks again.
+  void forget_schemas();
 
  private:
   friend class Filter;

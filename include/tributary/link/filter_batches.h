@@ -6,10 +6,10 @@ namespace tributary::link {
 
 // Appends the batches to `out` as if the filter had compacted the log: the offsets are the same, only the
 // kept records remain, and batches that were dropped completely are replaced by one without records. Batches
-// that are kept completely stay unchanged. So do control batches, records whose values are not JSON although
-// the filter needs that, and data that cannot be read, because the reader will notice that itself. Returns
-// the number of bytes, not counting batches without records.
+// that are kept completely stay unchanged. So do control batches, records that are unparsable for
+// the filter, batches whose schemas the catalog cannot tell now, and data that cannot be read, because the
+// reader will notice that itself. Returns the number of bytes, not counting batches without records.
 size_t filter_batches(ByteView batches, const Filter& filter, int32_t partition, size_t inflated_limit,
-                      RecordSelector& selector, std::vector<uint8_t>& out);
+                      RecordSelector& selector, std::vector<uint8_t>& out, TopicSchemas schemas = {});
 
 }  // namespace tributary::link

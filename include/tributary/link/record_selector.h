@@ -19,7 +19,7 @@ class RecordSelector {
   struct Selection {
     const Filter* filter = nullptr;  // null: keeps all records
     int32_t partition = 0;           // of the source
-    // For values that are not JSON although the filter needs that. Records for a dead letter topic are not
+    // For values whose fields the filter needs and cannot read. Records for a dead letter topic are not
     // kept.
     Unparsable unparsable = Unparsable::kKeep;
     Offset from = 0;  // records below it are skipped, because they were handled before
@@ -27,10 +27,11 @@ class RecordSelector {
     Offset until = INT64_MAX;  // records from there on are skipped
     TimeSpan times = {};       // records with other timestamps are seen, but not kept
     Share share = {};          // other records are skipped
+    TopicSchemas schemas = {};
   };
 
   // Fails with kCorruption if the records cannot be read, and with kTooLarge if they exceed the limit when
-  // decompressed.
+  // decompressed. Fails with kBusy if the catalog cannot tell now: then try the batch again.
   Status select(const wire::BatchView& batch, const Selection& question);
 
   // The results for the last batch. The views point into it or into this object, and are valid until the next
@@ -42,7 +43,8 @@ class RecordSelector {
   bool keeps_all() const { return kept_.size() == seen_; }
 
  private:
-  void judge(const wire::BatchView& batch, const wire::RecordView& record, const Selection& question);
+  // Returns false if the filter is undecided.
+  bool judge(const wire::BatchView& batch, const wire::RecordView& record, const Selection& question);
 
   Filter::Scratch scratch_;
   std::vector<uint8_t> inflated_;

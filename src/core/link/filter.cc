@@ -1,12 +1,12 @@
 #include "tributary/link/filter.h"
 
 #include <fmt/format.h>
-#include <simdjson.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "filter_parser.h"
+#include "filter_reader.h"
 
 namespace tributary::link {
 namespace {
@@ -49,25 +49,6 @@ bool is_in_record(const Condition& wanted, const wire::RecordView& record) {
       [&](const wire::Header& header) { return is_in(as_bytes(header.key)) || is_in(header.value); });
 }
 
-FilterValue value_of(const simdjson::dom::element& element) {
-  switch (element.type()) {
-    case simdjson::dom::element_type::BOOL:
-      return element.get_bool().value_unsafe();
-    case simdjson::dom::element_type::INT64:
-      return element.get_int64().value_unsafe();
-    case simdjson::dom::element_type::UINT64:
-      return element.get_uint64().value_unsafe();
-    case simdjson::dom::element_type::DOUBLE:
-      return element.get_double().value_unsafe();
-    case simdjson::dom::element_type::STRING:
-      return element.get_string().value_unsafe();
-    case simdjson::dom::element_type::NULL_VALUE:
-      return {};
-    default:
-      return Composite{};
-  }
-}
-
 // SplitMix64. It scatters neighbouring offsets, so that a sample has no pattern.
 uint64_t scattered(uint64_t value) {
   value += 0x9e3779b97f4a7c15;
@@ -79,22 +60,20 @@ uint64_t scattered(uint64_t value) {
 }  // namespace
 
 struct Filter::Scratch::Impl {
-  simdjson::dom::parser parser;
-  std::vector<uint8_t> padded;
+  FilterReader reader;
 };
 
 Filter::Scratch::Scratch() : impl_(std::make_unique<Impl>()) {}
 Filter::Scratch::~Scratch() = default;
+const Error& Filter::Scratch::why_undecided() const { return impl_->reader.why_undecided(); }
+void Filter::Scratch::forget_schemas() { impl_->reader.forget_schemas(); }
 
 namespace {
 
-// Evaluates a filter for one record. Parses the value as JSON once, when a JSON field is first needed.
+// Evaluates a filter for one record.
 class Evaluation {
  public:
-  Evaluation(const FilteredRecord& record, simdjson::dom::parser& parser, std::vector<uint8_t>& padded)
-      : record_(record), parser_(parser), padded_(padded) {}
-
-  bool unparsable() const { return parsed_ == Parsed::kBad; }
+  Evaluation(const FilteredRecord& record, FilterReader& reader) : record_(record), reader_(reader) {}
 
   bool holds(const Condition& condition) {
     switch (condition.test) {
@@ -109,17 +88,21 @@ class Evaluation {
       case Test::kSample:
         return sampled() % condition.one_in == 0;
       case Test::kContains:
-        return is_in_record(condition, *record_.record);
+        return is_in_record(condition, *record_.record) || is_in_decoded(condition, schema::Part::kValue) ||
+               is_in_decoded(condition, schema::Part::kKey);
       default:
         return compare_field(condition);
     }
   }
 
  private:
-  enum class Parsed { kNotYet, kGood, kBad, kNothing };
-
   // An unparsable value also ends the search, because the verdict is certain then.
-  bool settles(const Condition& part, bool wanted) { return holds(part) == wanted || unparsable(); }
+  bool settles(const Condition& part, bool wanted) { return holds(part) == wanted || reader_.failure(); }
+
+  bool is_in_decoded(const Condition& wanted, schema::Part part) {
+    const std::string_view json = reader_.decoded(part);
+    return !json.empty() && re2::RE2::PartialMatch({json.data(), json.size()}, *wanted.regex);
+  }
 
   bool compare_field(const Condition& condition) {
     const FilterValue left = field(condition.left);
@@ -169,7 +152,7 @@ class Evaluation {
       case Source::kHeader:
         return last_header(*record_.record, operand.name);
       case Source::kJson:
-        return json(operand);
+        return reader_.field(operand);
       case Source::kTimestamp:
         return record_.timestamp;
       case Source::kPartition:
@@ -178,50 +161,13 @@ class Evaluation {
     return {};
   }
 
-  FilterValue json(const Operand& operand) {
-    const std::string_view pointer = operand.name;
-    if (parsed_ == Parsed::kNotYet) parse();
-    if (parsed_ != Parsed::kGood) return {};
-    simdjson::dom::element found;
-    const auto error = operand.is_plain_member && root_.is_object()
-                           ? root_.at_key(pointer.substr(1)).get(found)
-                           : root_.at_pointer(pointer).get(found);
-    return error == simdjson::SUCCESS ? value_of(found) : FilterValue();
-  }
-
-  // A tombstone has no value, so it is not unparsable. All its JSON fields are missing.
-  void parse() {
-    const auto& value = record_.record->value;
-    if (!value) {
-      parsed_ = Parsed::kNothing;
-      return;
-    }
-    const bool good =
-        parser_.parse(with_padding(*value), value->size(), false).get(root_) == simdjson::SUCCESS;
-    parsed_ = good ? Parsed::kGood : Parsed::kBad;
-  }
-
-  // The parser reads beyond the end of a value. What it finds there does not count.
-  const uint8_t* with_padding(ByteView value) {
-    const size_t needed = value.size() + simdjson::SIMDJSON_PADDING;
-    const ByteView around = record_.surroundings;
-    if (!around.empty() && std::cmp_greater_equal(around.data() + around.size() - value.data(), needed))
-      return value.data();
-    if (padded_.size() < needed) padded_.resize(needed);
-    std::ranges::copy(value, padded_.begin());
-    return padded_.data();
-  }
-
   uint64_t sampled() const {
     return scattered(static_cast<uint64_t>(record_.offset) ^
                      scattered(static_cast<uint64_t>(record_.partition)));
   }
 
   const FilteredRecord& record_;
-  simdjson::dom::parser& parser_;
-  std::vector<uint8_t>& padded_;
-  simdjson::dom::element root_;
-  Parsed parsed_ = Parsed::kNotYet;
+  FilterReader& reader_;
 };
 
 }  // namespace
@@ -239,10 +185,10 @@ Result<Filter> Filter::compile(std::string_view text) {
 }
 
 Verdict Filter::evaluate(const FilteredRecord& record, Scratch& scratch) const {
-  Evaluation evaluation(record, scratch.impl_->parser, scratch.impl_->padded);
-  const bool holds = evaluation.holds(program_->root);
-  if (evaluation.unparsable()) return Verdict::kUnparsable;
-  return holds ? Verdict::kKeep : Verdict::kDrop;
+  FilterReader& reader = scratch.impl_->reader;
+  reader.begin(record);
+  const bool holds = Evaluation(record, reader).holds(program_->root);
+  return reader.failure().value_or(holds ? Verdict::kKeep : Verdict::kDrop);
 }
 
 }  // namespace tributary::link

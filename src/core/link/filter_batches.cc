@@ -46,8 +46,9 @@ class Output {
 }  // namespace
 
 size_t filter_batches(ByteView batches, const Filter& filter, int32_t partition, size_t inflated_limit,
-                      RecordSelector& selector, std::vector<uint8_t>& out) {
-  const RecordSelector::Selection question{&filter, partition, Unparsable::kKeep, 0, inflated_limit};
+                      RecordSelector& selector, std::vector<uint8_t>& out, TopicSchemas schemas) {
+  const RecordSelector::Selection question{
+      .filter = &filter, .partition = partition, .inflated_limit = inflated_limit, .schemas = schemas};
   Output output(out);
   while (!batches.empty()) {
     const auto batch = wire::BatchView::parse(batches);

@@ -12,6 +12,23 @@ namespace {
 
 constexpr int kDeepest = 64;
 constexpr size_t kMostParts = 1000;
+
+// `pointer` is empty or begins with a slash. In it, ~0 stands for ~ and ~1 for a slash.
+std::optional<std::vector<std::string>> steps_of(const std::string& pointer) {
+  std::vector<std::string> steps;
+  for (size_t i = 0; i < pointer.size(); ++i) {
+    if (pointer[i] == '/') {
+      steps.emplace_back();
+    } else if (pointer[i] != '~') {
+      steps.back() += pointer[i];
+    } else {
+      const char escaped = pointer[++i];
+      if (escaped != '0' && escaped != '1') return std::nullopt;
+      steps.back() += escaped == '0' ? '~' : '/';
+    }
+  }
+  return steps;
+}
 constexpr int64_t kRegexMemory = 1 << 20;
 
 struct Comparator {
@@ -295,8 +312,7 @@ Result<Operand> FilterParser::named(Source source) {
   Operand found;
   found.source = source;
   found.name = token_.text;
-  found.is_plain_member =
-      found.name.starts_with('/') && found.name.find_first_of("/~", 1) == std::string::npos;
+  if (source == Source::kJson) found.path = steps_of(found.name);
   TRIBUTARY_TRY(advance());
   TRIBUTARY_TRY(expect(")"));
   return found;

@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,9 +15,9 @@ enum class Source { kConstant, kKey, kValue, kHeader, kJson, kTimestamp, kPartit
 
 struct Operand {
   Source source = Source::kConstant;
-  std::string name;              // of a header, a JSON pointer, or the text of a constant
-  FilterValue constant;          // for a text, see `name`
-  bool is_plain_member = false;  // the pointer has one step, without an escape
+  std::string name;                              // of a header, a JSON pointer, or the text of a constant
+  FilterValue constant;                          // for a text, see `name`
+  std::optional<std::vector<std::string>> path;  // the steps of the pointer; null if an escape is invalid
 
   bool is_text_constant() const {
     return source == Source::kConstant && std::holds_alternative<std::string_view>(constant);

@@ -2,20 +2,12 @@
 // byte.
 #pragma once
 #include <compare>
-#include <cstdint>
-#include <string_view>
-#include <variant>
+
+#include "tributary/schema/seeker.h"
 
 namespace tributary::link {
 
-// A JSON object or array. It exists, but equals nothing.
-struct Composite {
-  bool operator==(const Composite&) const { return false; }
-};
-
-// monostate: the field is missing. A text does not own the memory to which it refers.
-using FilterValue =
-    std::variant<std::monostate, bool, int64_t, uint64_t, double, std::string_view, Composite>;
+using FilterValue = schema::FieldValue;
 
 bool is_there(const FilterValue& value);
 bool is_true(const FilterValue& value);

@@ -13,6 +13,7 @@ Status RecordSelector::select(const wire::BatchView& batch, const Selection& que
   kept_.clear();
   dead_letters_.clear();
   seen_ = unparsable_ = 0;
+  scratch_.forget_schemas();  // a selector lives long, and schemas can be deleted
   if (inflated_.capacity() > kInflatedKept) std::vector<uint8_t>().swap(inflated_);
   TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, inflated_, question.inflated_limit));
   wire::RecordIterator records(plain, batch.record_count());
@@ -20,21 +21,23 @@ Status RecordSelector::select(const wire::BatchView& batch, const Selection& que
     const Offset offset = batch.base_offset() + record->offset_delta;
     if (offset < question.from || offset >= question.until) continue;
     const auto& [placement, topic, partition] = question.share;
-    if (placement == nullptr || place(*placement, topic, *record, question.partition) == partition)
-      judge(batch, *record, question);
+    if (placement != nullptr && place(*placement, topic, *record, question.partition) != partition) continue;
+    if (!judge(batch, *record, question))
+      return fail(Errc::kBusy, "the filter waits for a schema: " + scratch_.why_undecided().message);
   }
   return records.at_end() ? Status{} : fail(Errc::kCorruption, "the records of a batch cannot be read");
 }
 
-void RecordSelector::judge(const wire::BatchView& batch, const wire::RecordView& record,
+bool RecordSelector::judge(const wire::BatchView& batch, const wire::RecordView& record,
                            const Selection& question) {
   ++seen_;
   const TimestampMs time = wire::timestamp_of(batch, record);
-  if (!question.times.contains(time)) return;
+  if (!question.times.contains(time)) return true;
   Verdict verdict = Verdict::kKeep;
   if (question.filter != nullptr) {
     verdict = question.filter->evaluate(
-        {&record, time, question.partition, batch.base_offset() + record.offset_delta}, scratch_);
+        {&record, time, question.partition, batch.base_offset() + record.offset_delta, {}, question.schemas},
+        scratch_);
   }
   if (verdict == Verdict::kUnparsable) {
     ++unparsable_;
@@ -42,6 +45,7 @@ void RecordSelector::judge(const wire::BatchView& batch, const wire::RecordView&
     if (question.unparsable == Unparsable::kDeadLetter) dead_letters_.push_back(record);
   }
   if (verdict == Verdict::kKeep) kept_.push_back(record);
+  return verdict != Verdict::kUndecided;
 }
 
 }  // namespace tributary::link

@@ -1,0 +1,85 @@
+#include "tributary/link/filter_batches.h"
+#include "unit/schema/listed_catalog.h"
+
+namespace tributary::link {
+namespace {
+
+class FilterWithSchemas : public testing::Test {
+ protected:
+  FilterWithSchemas() {
+    catalog_.add(1, schema::Type::kAvro, R"({"type":"record","name":"Bid","fields":[
+        {"name":"event","type":{"type":"enum","name":"Event","symbols":["bid","win"]}},
+        {"name":"price","type":{"type":"bytes","logicalType":"decimal","precision":9,"scale":2}},
+        {"name":"tags","type":["null",{"type":"map","values":"float"}]}]})");
+    catalog_.add(2, schema::Type::kAvro, R"("long")");
+  }
+
+  static std::vector<uint8_t> batch_of(const std::vector<std::string>& values, const std::string& key = "k",
+                                       const std::vector<wire::Header>& headers = {}) {
+    wire::BatchBuilder builder({});
+    for (const std::string& value : values) builder.append(0, as_bytes(key), as_bytes(value), headers);
+    return builder.build();
+  }
+  Verdict verdict(std::string_view filter, const std::vector<uint8_t>& batch) {
+    wire::RecordIterator records(wire::BatchView::parse(batch)->payload(), 1);
+    const auto record = records.next();
+    return Filter::compile(filter)->evaluate({.record = &*record, .schemas = {&catalog_, "bids"}}, scratch_);
+  }
+  std::string win() { return catalog_.value(1, R"({"event":"win","price":4.91,"tags":{"a/b":0.1}})"); }
+
+  schema::ListedCatalog catalog_;
+  Filter::Scratch scratch_;
+};
+
+TEST_F(FilterWithSchemas, ReadsFieldsOfAvro) {
+  for (const char* filter :
+       {R"(json("/event") == "win" and json("/price") > 4.9)", R"(json("/price") == 4.91)",
+        R"(json("/tags/a~1b") == 0.1)", R"(json("") exists and not json("/tags/a~b") exists)"})
+    EXPECT_EQ(verdict(filter, batch_of({win()})), Verdict::kKeep) << filter;
+  EXPECT_EQ(verdict(R"(json("/event") == "bid" or json("/no") exists)", batch_of({win()})), Verdict::kDrop);
+  EXPECT_EQ(verdict(R"(json("/event") == "win")", batch_of({R"({"event":"win"})"})), Verdict::kKeep);
+  EXPECT_EQ(catalog_.asked, std::vector<std::string>{"bids-value"});
+}
+
+TEST_F(FilterWithSchemas, TakesTheIdFromAHeader) {
+  const std::string id = win().substr(0, 5);
+  EXPECT_EQ(verdict(R"(json("/event") == "win")",
+                    batch_of({win().substr(5)}, "k", {{"__value_schema_id", as_bytes(id)}})),
+            Verdict::kKeep);
+}
+
+TEST_F(FilterWithSchemas, AnUnknownIdOrBadDataIsUnparsable) {
+  std::string unknown = win();
+  unknown[4] = 9;
+  for (const std::string& value : {unknown, win().substr(0, win().size() - 1)}) {
+    EXPECT_EQ(verdict(R"(json("/event") == "win")", batch_of({value})), Verdict::kUnparsable);
+    EXPECT_EQ(verdict(R"(contains("win"))", batch_of({value})), Verdict::kDrop);
+  }
+}
+
+TEST_F(FilterWithSchemas, ContainsLooksInTheDecodedKeyAndValue) {
+  const auto batch = batch_of({win()}, catalog_.value(2, "4711"));
+  EXPECT_EQ(verdict(R"(contains("WIN") and contains("4.91") and contains("4711"))", batch), Verdict::kKeep);
+  EXPECT_EQ(verdict(R"(contains("4712"))", batch), Verdict::kDrop);
+}
+
+TEST_F(FilterWithSchemas, NoRecordIsDroppedWhileTheCatalogCannotTell) {
+  const auto batch = batch_of({win(), catalog_.value(1, R"({"event":"bid","price":1})")});
+  const Filter filter = Filter::compile(R"(json("/event") == "win")").value();
+  const RecordSelector::Selection selection{.filter = &filter, .schemas = {&catalog_, "bids"}};
+  RecordSelector selector;
+  catalog_.outage = "the registry is loading";
+  EXPECT_EQ(verdict(R"(not contains("win"))", batch), Verdict::kUndecided);
+  const Status status = selector.select(*wire::BatchView::parse(batch), selection);
+  EXPECT_EQ(status.error().code, Errc::kBusy);
+  EXPECT_THAT(status.error().message, testing::HasSubstr(catalog_.outage));
+  std::vector<uint8_t> out;
+  filter_batches(batch, filter, 0, 0, selector, out, selection.schemas);
+  EXPECT_EQ(out, batch);
+  catalog_.outage.clear();
+  ASSERT_TRUE(selector.select(*wire::BatchView::parse(batch), selection));
+  EXPECT_EQ(selector.kept().size(), 1);
+}
+
+}  // namespace
+}  // namespace tributary::link
