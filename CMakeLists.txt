@@ -41,7 +41,7 @@ tributary_room(core/coordinator COLD LINKS tributary_wire rocksdb)
 tributary_room(core/group FOLDERS modern consumer streams LINKS tributary_coordinator)
 tributary_room(core/txn LINKS tributary_coordinator)
 tributary_room(core/formats COLD LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
-tributary_room(core/schema FOLDERS avro protobuf json store COLD_FOLDERS protobuf json store
+tributary_room(core/schema FOLDERS avro protobuf json store COLD_FOLDERS json store TOGETHER protobuf/.*
                LINKS tributary_formats tributary_crypto protobuf)
 tributary_room(core/link LINKS tributary_replica tributary_control tributary_schema simdjson nlohmann_json::nlohmann_json)
 tributary_room(core/declared COLD LINKS tributary_link tributary_crypto)

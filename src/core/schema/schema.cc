@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "avro/avro_schema.h"
+#include "json/json_schema.h"
+#include "protobuf/protobuf_schema.h"
 
 namespace tributary::schema {
 namespace {
@@ -36,9 +38,9 @@ Result<SchemaPtr> parse(Type type, std::string_view text, std::vector<Import> im
     case Type::kAvro:
       return parse_avro(text, std::move(imports));
     case Type::kProtobuf:
-      break;
+      return protobuf::parse(text, std::move(imports));
     case Type::kJson:
-      break;
+      return json_schema::parse(text, std::move(imports));
   }
   return fail(Errc::kUnsupported, "this type of schema is unknown");
 }

@@ -1,0 +1,192 @@
+#include "protobuf/protobuf_schema.h"
+
+#include "protobuf/built_in.h"
+#include "protobuf/compatibility.h"
+#include "protobuf/printer.h"
+#include "protobuf/records.h"
+#include "protobuf/source.h"
+#include "tributary/base/text.h"
+#include "tributary/base/varint.h"
+
+namespace tributary::schema::protobuf {
+namespace {
+
+constexpr const char* kOwnPath = "default";  // clients expect this name in a descriptor
+constexpr size_t kDeepestImport = 100, kLongestImports = 8 * kLongestSchema;
+
+// A file in a pool of its own, with copies of all that it imports.
+struct Compiled {
+  std::unique_ptr<pb::DescriptorPool> pool;
+  const File* file = nullptr;
+  std::string text = {};
+};
+
+class ProtobufSchema final : public Schema {
+ public:
+  ProtobufSchema(Compiled compiled, std::vector<Import> imports)
+      : Schema(std::move(imports)), compiled_(std::move(compiled)) {}
+
+  static const Compiled& of(const Schema& schema) {
+    return static_cast<const ProtobufSchema&>(schema).compiled_;
+  }
+
+  Type type() const override { return Type::kProtobuf; }
+
+  std::string print(Form form) const override {
+    if (form == Form::kNormalized) return print_file(*compiled_.file, true);
+    if (form != Form::kSerialized) return compiled_.text;
+    pb::FileDescriptorProto descriptor;
+    compiled_.file->CopyTo(&descriptor);
+    return to_base64(descriptor.SerializeAsString());
+  }
+
+  Result<std::vector<std::string>> why_cannot_read(const Schema& writer) const override {
+    return compare_files(*compiled_.file, *of(writer).file);
+  }
+
+  Status to_json(ByteView data, std::string& out) const override {
+    TRIBUTARY_ASSIGN(const Message* message, take_message(data));
+    const size_t before = out.size();
+    Status status = message_to_json(*compiled_.pool, *message, data, out);
+    if (!status) out.resize(before);
+    return status;
+  }
+
+  Status from_json(std::string_view json, std::string_view name, std::vector<uint8_t>& data) const override {
+    TRIBUTARY_ASSIGN(const Message* message, message_named(std::string(trim(name, "."))));
+    std::vector<int32_t> indexes;
+    for (const Message* part = message; part != nullptr; part = part->containing_type())
+      indexes.insert(indexes.begin(), part->index());
+    if (indexes == std::vector{0}) indexes.clear();
+    std::string bytes;
+    put_varint(zigzag64(std::ssize(indexes)), bytes);
+    for (const int32_t index : indexes) put_varint(zigzag32(index), bytes);
+    TRIBUTARY_TRY(message_from_json(*compiled_.pool, *message, json, bytes));
+    data.insert(data.end(), bytes.begin(), bytes.end());
+    return {};
+  }
+
+  Result<std::string> columns(ByteView data) const override {
+    TRIBUTARY_ASSIGN(const Message* message, take_message(data));
+    return columns_of(*message);
+  }
+
+ private:
+  Result<const Message*> take_message(ByteView& data) const {
+    std::vector<int32_t> indexes;
+    if (!take_indexes(data, indexes))
+      return fail(Errc::kCorruption, "the data does not begin with the indexes of a message");
+    const File& file = *compiled_.file;
+    const Message* message = nullptr;
+    for (const int32_t index : indexes) {
+      if (index >= (message != nullptr ? message->nested_type_count() : file.message_type_count()))
+        return fail(Errc::kCorruption,
+                    fmt::format("the schema has no message with the indexes {}", join(indexes, ", ")));
+      message = message != nullptr ? message->nested_type(index) : file.message_type(index);
+    }
+    return message;
+  }
+
+  Result<const Message*> message_named(const std::string& name) const {
+    const File& file = *compiled_.file;
+    if (file.message_type_count() == 0) return invalid("the schema has no message");
+    if (name.empty()) return file.message_type(0);
+    for (const std::string& full : {file.package() + '.' + name, name}) {
+      const Message* message = compiled_.pool->FindMessageTypeByName(full);
+      if (message != nullptr && message->file() == &file) return message;
+    }
+    return invalid(fmt::format("the schema has no message '{}'; its first one is {}", printable(name),
+                               file.message_type(0)->full_name()));
+  }
+
+  const Compiled compiled_;
+};
+
+// Builds a file behind all that it imports. A path stands for one file: that of the nearest reference.
+class Linker {
+ public:
+  Linker(const std::vector<Import>& imports, pb::DescriptorPool& pool) : pool_(pool) {
+    std::set<const Schema*> seen;
+    for (std::deque<const std::vector<Import>*> open = {&imports}; !open.empty(); open.pop_front()) {
+      for (const Import& import : *open.front()) {
+        references_.emplace(import.name, &ProtobufSchema::of(*import.schema));
+        if (seen.insert(import.schema.get()).second) open.push_back(&import.schema->imports());
+      }
+    }
+  }
+
+  Result<const File*> link(const std::string& path, Source& source) {
+    if (std::ranges::count(open_, path) > 0)
+      return invalid(fmt::format("the imports form a circle through '{}'", printable(path)));
+    if (open_.size() == kDeepestImport)
+      return fail(Errc::kTooLarge, fmt::format("the imports have more than {} levels", kDeepestImport));
+    open_.push_back(path);
+    for (const std::string& imported : source.imported_paths()) TRIBUTARY_TRY(provide(imported));
+    open_.pop_back();
+    auto file = source.build(path, pool_);
+    if (!file && !open_.empty())
+      return invalid(fmt::format("in '{}': {}", printable(path), file.error().message));
+    linked_.insert(path);
+    return file;
+  }
+
+ private:
+  Status provide(const std::string& path) {
+    if (linked_.contains(path)) return {};
+    const auto reference = references_.find(path);
+    // The library's own files stay ours: options and the special forms of JSON depend on them.
+    if (built_in_files().FindFileByName(path) != nullptr &&
+        (reference == references_.end() || path.starts_with("google/protobuf/")))
+      return {};
+    if (reference == references_.end())
+      return invalid(fmt::format("the schema imports '{}', but no reference has this name",
+                                 printable(path.substr(0, 200))));
+    imported_bytes_ += reference->second->text.size();
+    if (imported_bytes_ > kLongestImports)
+      return fail(Errc::kTooLarge,
+                  fmt::format("the imported files have more than {} bytes", kLongestImports));
+    Source source;
+    source.copy(*reference->second->file);
+    TRIBUTARY_TRY(link(path, source));
+    return {};
+  }
+
+  pb::DescriptorPool& pool_;
+  std::map<std::string, const Compiled*> references_;
+  std::vector<std::string> open_;
+  std::set<std::string> linked_;
+  size_t imported_bytes_ = 0;
+};
+
+Result<Compiled> compile(std::string_view text, const std::vector<Import>& imports) try {
+  Compiled compiled{std::make_unique<pb::DescriptorPool>(&built_in_files())};
+  Source source;
+  TRIBUTARY_TRY(source.read(text));
+  TRIBUTARY_ASSIGN(compiled.file, Linker(imports, *compiled.pool).link(kOwnPath, source));
+  compiled.text = print_file(*compiled.file, false);
+  if (compiled.text.size() > kLongestSchema)
+    return fail(
+        Errc::kTooLarge,
+        fmt::format("with full names the schema has {} bytes, and the limit is {}; split it with references",
+                    compiled.text.size(), kLongestSchema));
+  return compiled;
+} catch (const pb::FatalException& failed_check) {
+  return invalid("Protobuf's library refuses the schema: " + printable(failed_check.message()));
+}
+
+}  // namespace
+
+// The registry stores the printed text, so a schema is what that text says. A descriptor can say more.
+Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports) {
+  TRIBUTARY_ASSIGN(Compiled compiled, compile(text, imports));
+  if (compiled.text != text) {
+    auto printed = compile(compiled.text, imports);
+    if (!printed)
+      return fail(printed.error().code,
+                  "the schema cannot be written as a .proto file: " + printed.error().message);
+    compiled = std::move(*printed);
+  }
+  return std::make_shared<const ProtobufSchema>(std::move(compiled), std::move(imports));
+}
+
+}  // namespace tributary::schema::protobuf
