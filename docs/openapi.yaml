@@ -194,7 +194,7 @@ paths:
       tags: [brokers]
       summary: The settings of a broker, or the defaults of all
       responses:
-        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Setting'}}}}}
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DescribedSetting'}}}}}
         default: {$ref: '#/components/responses/Error'}
     patch:
       operationId: changeBrokerSettings
@@ -375,7 +375,7 @@ paths:
       tags: [topics]
       summary: The settings of a topic, with the defaults
       responses:
-        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Setting'}}}}}
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DescribedSetting'}}}}}
         default: {$ref: '#/components/responses/Error'}
     patch:
       operationId: changeTopicSettings
@@ -386,6 +386,19 @@ paths:
           application/json: {schema: {$ref: '#/components/schemas/SettingsChange'}}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/SettingsOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/clients:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getClients
+      tags: [topics]
+      summary: The groups that read a topic, and its producers of the last 15 minutes
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/TopicClients'}}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/topics/{topic}/records:
@@ -497,9 +510,9 @@ paths:
         - {$ref: '#/components/parameters/descending'}
         - {$ref: '#/components/parameters/offset'}
         - {$ref: '#/components/parameters/limit'}
-        - {name: sort, in: query, schema: {type: string, enum: [name, state, lag]}}
+        - {name: sort, in: query, schema: {type: string, enum: [name, state, lag, lag_seconds]}}
         - {name: state, in: query, schema: {type: string}, description: Such as `Stable`.}
-        - {name: activity, in: query, schema: {type: boolean}, description: Adds the lag.}
+        - {name: activity, in: query, schema: {type: boolean}, description: Adds the lag and its reason.}
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/GroupPage'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1414,8 +1427,10 @@ components:
     PartitionPage:
       allOf: [{$ref: '#/components/schemas/Page'}]
       type: object
-      required: [topic, items]
+      required: [topic, is_compacted, is_copy, items]
       properties:
+        is_compacted: {type: [boolean, 'null']}
+        is_copy: {type: [boolean, 'null'], description: 'A mirror, or a topic that is being restored. Clients cannot write to it.'}
         topic: {$ref: '#/components/schemas/TopicRow'}
         items: {type: array, items: {$ref: '#/components/schemas/PartitionRow'}}
     Synonym:
@@ -1433,6 +1448,15 @@ components:
         read_only: {type: boolean}
         sensitive: {type: boolean, description: Its value is then null.}
         synonyms: {type: array, items: {$ref: '#/components/schemas/Synonym'}}
+    DescribedSetting:
+      allOf: [{$ref: '#/components/schemas/Setting'}]
+      type: object
+      description: The further fields are missing if this version does not know the setting.
+      properties:
+        description: {type: string}
+        unit: {type: [string, 'null']}
+        choices: {type: array, items: {type: string}, description: Empty if it takes other values.}
+        is_list: {type: boolean}
     Topic:
       type: object
       required: [name, topic_id, internal, partitions, configs]
@@ -1778,15 +1802,58 @@ components:
       properties:
         deleted_unread: {type: [integer, 'null'], format: int64, description: Offsets that were deleted before the group has read them.}
         history: {type: array, items: {$ref: '#/components/schemas/LagPoint'}, description: The oldest first.}
+    LagPlace:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [offset, since]
+      properties:
+        offset: {type: integer, format: int64, description: Of the first record that the group has not read.}
+        since: {type: integer, description: 'The group has not moved there since then, at least.'}
+    LagReason:
+      type: object
+      required: [kind, text, place, transactional_id]
+      properties:
+        kind:
+          type: string
+          enum: [unknown, caught_up, keeps_up, catching_up, steady, slow, no_members, rebalancing, unread, no_commits, stuck, held, lost]
+        text: {type: string, description: One sentence.}
+        place: {anyOf: [{$ref: '#/components/schemas/LagPlace'}, {type: 'null'}]}
+        transactional_id: {type: [string, 'null'], description: Of the transaction that holds the group.}
+    TopicConsumer:
+      type: object
+      required: [group, state, lag, lag_seconds, reason]
+      properties:
+        group: {type: string}
+        state: {type: string}
+        lag: {type: [integer, 'null'], description: In this topic.}
+        lag_seconds: {type: [number, 'null']}
+        reason: {$ref: '#/components/schemas/LagReason'}
+    TopicProducer:
+      type: object
+      required: [client_id, principal, host, records_in, bytes_in, idle_ms]
+      properties:
+        client_id: {type: string}
+        principal: {type: string}
+        host: {type: string}
+        records_in: {type: number, description: 'Per second, over the last 10 to 20 seconds, with batches that are repeated or refused.'}
+        bytes_in: {type: number}
+        idle_ms: {type: integer, description: Since its last batch.}
+    TopicClients:
+      type: object
+      required: [groups, producers]
+      properties:
+        groups: {type: array, items: {$ref: '#/components/schemas/TopicConsumer'}}
+        producers: {type: array, items: {$ref: '#/components/schemas/TopicProducer'}}
     GroupRow:
       type: object
-      required: [group, coordinator, state, type, protocol_type, activity]
+      required: [group, coordinator, state, type, protocol_type, reason, activity]
       properties:
         group: {type: string}
         coordinator: {type: integer}
         state: {type: string}
         type: {type: string}
         protocol_type: {type: string}
+        reason: {anyOf: [{$ref: '#/components/schemas/LagReason'}, {type: 'null'}]}
         activity: {anyOf: [{$ref: '#/components/schemas/Lag'}, {type: 'null'}]}
     GroupPage:
       allOf: [{$ref: '#/components/schemas/Page'}]
@@ -1827,7 +1894,7 @@ components:
         error: {$ref: '#/components/schemas/ErrorName'}
     Group:
       type: object
-      required: [group, coordinator, state, type, assignor, epoch, total_lag, total_deleted_unread, members, offsets]
+      required: [group, coordinator, state, type, assignor, epoch, total_lag, total_deleted_unread, reason, members, offsets]
       properties:
         group: {type: string}
         coordinator: {type: integer}
@@ -1837,6 +1904,7 @@ components:
         epoch: {type: [integer, 'null']}
         total_lag: {type: [integer, 'null'], format: int64, description: Null if the lag of a partition is unknown.}
         total_deleted_unread: {type: [integer, 'null'], format: int64}
+        reason: {$ref: '#/components/schemas/LagReason'}
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
         offsets: {type: array, items: {$ref: '#/components/schemas/GroupOffset'}}
     MovedOffset:

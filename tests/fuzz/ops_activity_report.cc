@@ -1,5 +1,6 @@
 // Any text is a broker's report of its activity or is refused, and every report can be added to others.
 #include "operator/ops/activity/activity_sums.h"
+#include "operator/ops/groups/judge_lag.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/bytes.h"
 
@@ -16,5 +17,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   if (const auto told = ops::read_activity<reports::Activity<reports::GroupLags>>(parts))
     TRIBUTARY_ASSERT(ops::choose_lags({{1, {*told}}, {2, {*told}}}, {{"g"}}).size() <= 1);
+  if (const auto told = ops::read_activity<reports::Activity<reports::GroupProgress>>(parts)) {
+    for (const auto& progress : told->items)
+      TRIBUTARY_ASSERT(!ops::judge_lag({"Stable", std::nullopt, progress}).text.empty());
+  }
   return 0;
 }

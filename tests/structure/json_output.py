@@ -27,7 +27,8 @@ may add fields but do not remove any. Unknown values are `null`.
 """
 
 ROWS = """\
-`topic list` | array of {TopicRow under_replicated leaderless activity}
+`topic list` | array of {TopicRow under_replicated leaderless activity}, and `size_bytes`
+`topic clients` | {TopicClients}
 `topic describe` | array of {Topic}
 `topic create` | array of {CreatedTopic}
 `topic delete` | array of {DeletedTopic}
@@ -35,7 +36,7 @@ ROWS = """\
 `topic trim-prefix` | array of `topic partition start_offset error`
 `config list`, `get` | array of `resource_type resource_name`, `configs` ({Setting})
 `config set`, `unset`, `topic alter-config` | array of {SettingsOutcome}
-`group list` | array of {GroupRow activity}; with `--lag` also `total_lag total_deleted_unread`
+`group list` | array of {GroupRow reason activity}; with `--lag` also `total_lag total_deleted_unread reason`
 `group describe` | array of {Group}
 `group seek` | array of {MovedOffset}
 `group delete` | array of {DeletedGroup}

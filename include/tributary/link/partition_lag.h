@@ -68,6 +68,7 @@ class PartitionLag {
     std::optional<int64_t> ms;
     int64_t deleted = 0;         // offsets that the group has not read, and never will
     bool may_be_marker = false;  // it is a single one, and was gone before the first round
+    Offset next = -1;            // of the first record that it has not read, if there is one
   };
   // Returns null if the lag is unknown: the leader has not answered, or the offset is beyond the end.
   std::optional<Lag> lag_of(Offset committed, TimestampMs now);

@@ -37,6 +37,7 @@ struct DescribedGroup {
   GroupInfo group;
   std::vector<GroupPartition> partitions;
   GroupLagTotal total;
+  LagReason reason = {};  // read_group() leaves it unknown
 };
 // Of one group. Its error is in the result, unless the cluster fails.
 Result<DescribedGroup> read_group(Cluster& cluster, const std::string& name);

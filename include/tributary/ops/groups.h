@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tributary/ops/consumer_protocol.h"
+#include "tributary/ops/lag_reason.h"
 #include "tributary/ops/topics.h"
 
 namespace tributary::ops {
@@ -59,6 +60,7 @@ struct ListedGroup {
   std::string state;                        // empty if the broker does not say
   std::string type;                         // empty if the broker does not say
   std::optional<GroupLagTotal> total = {};  // if it was asked for
+  std::optional<LagReason> reason = {};     // the same
 };
 struct GroupFilter {
   std::vector<std::string> states, types;

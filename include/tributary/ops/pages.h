@@ -51,6 +51,8 @@ struct PartitionRow {
 struct PartitionPage {
   TopicRow topic;
   Page<PartitionRow> page;
+  std::optional<bool> is_compacted = {};
+  std::optional<bool> is_copy = {};  // a mirror, or a topic that is being restored: clients cannot write
 };
 struct PartitionPageOptions : PageOptions {  // sorts by number
   std::string topic;
@@ -62,7 +64,7 @@ struct GroupRow {
   ListedGroup group;
   std::optional<GroupActivity> activity = {};
 };
-struct GroupPageOptions : PageOptions {  // sorts by name, state or lag
+struct GroupPageOptions : PageOptions {  // sorts by name, state, lag or lag_seconds
   std::string state;
   bool activity = false;
 };

@@ -41,6 +41,7 @@ struct ListedTopic {
   Uuid id;
   bool internal = false;
   size_t partitions = 0, replicas = 0;
+  std::optional<int64_t> size_bytes = {};  // of the leaders' logs, if they tell it
 };
 Json to_json(const ListedTopic& topic);
 Result<std::vector<ListedTopic>> topic_list(Session& session, const TopicListOptions& options);

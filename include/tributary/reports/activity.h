@@ -11,13 +11,15 @@ template <typename Row>
 struct Activity {
   int64_t connections = -1, size_bytes = -1;  // with samples
   bool has_archive = false;                   // with partitions
-  bool is_off = false;                        // with lags: the broker does not measure them
+  bool is_off = false;                        // with groups: the broker does not measure them
+  bool is_partial = false;                    // with readers and writers: there are too many to know all
   std::vector<Row> items = {};
 
   void fields(auto& f) {
     if (f.has(connections >= 0)) f("connections", connections, "size_bytes", size_bytes);
     if (f.has(has_archive)) f("has_archive", has_archive);
     if (f.has(is_off)) f("is_off", is_off);
+    if (f.has(is_partial)) f("is_partial", is_partial);
     f.required("items", items);
   }
 };
@@ -111,5 +113,57 @@ struct GroupLags {
   void cells(auto& f) { f.cells(place), f.repeat(points, 3), f.cells(deleted_unread); }
 };
 inline constexpr Question<SomeGroups, Activity<GroupLags>> kGroupLags{kActivity, "lag"};
+
+// Where a group has its oldest unread record.
+struct Standstill {
+  std::string topic;
+  int32_t partition = -1;
+  Offset committed = -1;   // -1: it has none there
+  Offset next = -1;        // of that record
+  TimestampMs since = -1;  // the committed offset has not changed since then, at least
+  bool is_unread = false;  // the group's members read other partitions, but not this one
+
+  void fields(auto& f) {
+    f("topic", topic, "partition", partition, "committed", committed, "next", next, "since", since);
+    f("is_unread", is_unread);
+  }
+};
+struct GroupProgress {
+  size_t place = 0;                 // among the asked groups
+  int64_t age_ms = 0;               // of the last measurement
+  GroupLags::Point last = {};       // that one
+  GroupLags::Point earlier = {-1};  // one or two minutes before; its time is -1 if there is none
+  int64_t deleted_unread = 0;       // offsets
+  TimestampMs moved = -1;           // when one of its offsets was last seen to change
+  std::optional<Standstill> standstill = {};
+
+  void fields(auto& f) {
+    f("place", place, "age_ms", age_ms, "last", last, "earlier", earlier, "deleted_unread", deleted_unread);
+    f("moved", moved, "standstill", standstill);
+  }
+};
+inline constexpr Question<SomeGroups, Activity<GroupProgress>> kGroupProgress{kActivity, "progress"};
+
+// These two name users and groups, so they need DESCRIBE on the cluster, too.
+struct OneTopic {
+  std::string topic;
+
+  void fields(auto& f) { f("topic", topic); }
+};
+struct TopicReader {  // a group that is coordinated here
+  std::string group;
+  int64_t records = -1, ms = -1;  // its lag in this topic
+
+  void cells(auto& f) { f.cells(group, records, ms); }
+};
+inline constexpr Question<OneTopic, Activity<TopicReader>> kTopicReaders{kActivity, "readers"};
+struct TopicWriter {  // a producer, as one shard knows it
+  std::string client_id, principal, host;
+  int64_t records_in = 0, bytes_in = 0;  // per 1000 seconds
+  int64_t idle_ms = 0;                   // since its last batch
+
+  void cells(auto& f) { f.cells(client_id, principal, host, records_in, bytes_in, idle_ms); }
+};
+inline constexpr Question<OneTopic, Activity<TopicWriter>> kTopicWriters{kActivity, "writers"};
 
 }  // namespace tributary::reports

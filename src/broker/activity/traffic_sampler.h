@@ -4,6 +4,7 @@
 #include <optional>
 #include "tributary/net/timer.h"
 
+#include "activity/producer_table.h"
 #include "activity/sample_ring.h"
 #include "activity/traffic.h"
 #include "shard/shard.h"
@@ -13,10 +14,12 @@ namespace tributary::broker {
 
 class TrafficSampler {
  public:
-  TrafficSampler(Node& node, size_t shards) : node_(node), traffic_(shards), timer_(node.control) {}
+  TrafficSampler(Node& node, size_t shards)
+      : node_(node), traffic_(shards), producers_(shards), timer_(node.control) {}
 
-  void start();                                                       // control thread
-  ShardTraffic& traffic_of(size_t shard) { return traffic_[shard]; }  // only that shard uses it
+  void start();                                                            // control thread
+  ShardTraffic& traffic_of(size_t shard) { return traffic_[shard]; }       // only that shard uses it
+  ProducerTable& producers_of(size_t shard) { return producers_[shard]; }  // the same
 
   // These run on any thread.
   std::vector<TrafficSample> samples_after(TimestampMs time) const;
@@ -38,6 +41,7 @@ class TrafficSampler {
 
   Node& node_;
   std::vector<ShardTraffic> traffic_;
+  std::vector<ProducerTable> producers_;
   net::Timer timer_;
   // Control thread:
   uint64_t requests_ = 0;  // at the last sample

@@ -5,6 +5,7 @@
 #include "archive/archive_service.h"
 #include "archive/hourly_writer.h"
 #include "groups/group_lag.h"
+#include "shard/ask_shard.h"
 #include "tributary/reports/activity.h"
 
 namespace tributary::broker {
@@ -165,20 +166,66 @@ reports::Parts lag_rows(const GroupLag& lag, const reports::SomeGroups& asked) {
   for (size_t i = 0; i < asked.groups.size(); ++i) {
     if (!seen.insert(asked.groups[i]).second) continue;
     reports::GroupLags row{i, {}, lag.deleted_of(asked.groups[i])};
-    for (const LagHistory::Point& point : lag.history_of(asked.groups[i], most_points)) {
-      const int64_t ms = point.seconds < 0 ? -1 : std::llround(point.seconds * 1e3);
-      row.points.push_back({int64_t{point.time} * 1000, point.records, ms});
-    }
+    for (const LagHistory::Point& point : lag.history_of(asked.groups[i], most_points))
+      row.points.push_back(point.told());
     if (!row.points.empty()) told.items.push_back(std::move(row));
   }
   return in_parts(std::move(told));
 }
 
-void tell_lag(Shard& shard, const reports::SomeGroups& asked, TakeParts done) {
+reports::Parts progress_rows(const GroupLag& lag, const reports::SomeGroups& asked) {
+  reports::Activity<reports::GroupProgress> told{.is_off = lag.interval_ms() == 0};
+  std::set<std::string_view> seen;
+  for (size_t i = 0; i < asked.groups.size(); ++i) {
+    if (!seen.insert(asked.groups[i]).second) continue;
+    if (auto progress = lag.progress_of(asked.groups[i]))
+      told.items.emplace_back(std::move(*progress)).place = i;
+  }
+  return in_parts(std::move(told));
+}
+
+reports::Parts reader_rows(const GroupLag& lag, const reports::OneTopic& asked) {
+  return in_parts(lag.readers_of(asked.topic));
+}
+
+template <typename Asked>
+void tell_of_groups(Shard& shard, reports::Parts (*rows)(const GroupLag&, const Asked&), const Asked& asked,
+                    TakeParts done) {
   auto& services = shard.services();
   GroupLag& lag = *services.groups.lag;
   net::post(services.node.control, [&lag] { lag.refresh(); });
-  net::post(services.node.disk_pool, [&lag, asked, done = std::move(done)] { done(lag_rows(lag, asked)); });
+  net::post(services.node.disk_pool, [&lag, rows, asked, done = std::move(done)] { done(rows(lag, asked)); });
+}
+
+// ---- producers
+
+using Writers = reports::Activity<reports::TopicWriter>;
+
+Writers writers_at(Shard& shard, const Uuid& topic) {
+  const ProducerTable& table = shard.services().activity.producers_of(shard.index());
+  const int64_t now_ms = shard.now_ns() / 1'000'000;
+  Writers told{.is_partial = table.is_partial(now_ms)};
+  for (auto& [key, records, bytes, idle_ms] : table.of(topic, now_ms))
+    told.items.push_back({std::move(key.client_id), std::move(key.principal), std::move(key.host),
+                          std::llrint(records * 1e3), std::llrint(bytes * 1e3), idle_ms});
+  return told;
+}
+
+void tell_writers(Shard& shard, const reports::OneTopic& asked, TakeParts done) {
+  const control::TopicPtr topic = shard.image()->find_topic(asked.topic);
+  if (!topic) return done(in_parts(Writers{}));
+  ask_shards(
+      shard.node(), [id = topic->id](Shard& each) { return writers_at(each, id); },
+      [&pool = shard.node().disk_pool, done = std::move(done)](std::vector<Writers>& by_shard) mutable {
+        net::post(pool, [by_shard = std::move(by_shard), done = std::move(done)]() mutable {
+          Writers all;
+          for (Writers& some : by_shard) {
+            all.is_partial = all.is_partial || some.is_partial;
+            std::ranges::move(some.items, std::back_inserter(all.items));
+          }
+          done(in_parts(std::move(all)));
+        });
+      });
 }
 
 }  // namespace
@@ -189,8 +236,19 @@ void ask_activity(Shard& shard, std::string_view question, TakeParts done) {
   if (ask == kSamples.ask) return tell_samples(shard, kSamples.read(question), std::move(done));
   if (ask == kTopicTallies.ask) return tell_topics(shard, kTopicTallies.read(question), std::move(done));
   if (ask == kLeaderFacts.ask) return tell_partitions(shard, kLeaderFacts.read(question), std::move(done));
-  if (ask == kGroupLags.ask) return tell_lag(shard, kGroupLags.read(question), std::move(done));
+  if (ask == kGroupLags.ask)
+    return tell_of_groups(shard, lag_rows, kGroupLags.read(question), std::move(done));
+  if (ask == kGroupProgress.ask)
+    return tell_of_groups(shard, progress_rows, kGroupProgress.read(question), std::move(done));
+  if (ask == kTopicReaders.ask)
+    return tell_of_groups(shard, reader_rows, kTopicReaders.read(question), std::move(done));
+  if (ask == kTopicWriters.ask) return tell_writers(shard, kTopicWriters.read(question), std::move(done));
   done(as_fault(kUnknownQuestion));
+}
+
+bool asks_for_clients(std::string_view question) {
+  const std::string ask = reports::understood<reports::Asking<>>(question).ask;
+  return ask == reports::kTopicReaders.ask || ask == reports::kTopicWriters.ask;
 }
 
 }  // namespace tributary::broker

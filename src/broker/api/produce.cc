@@ -157,6 +157,16 @@ bool may_write_transactions(const Access& access, const wire::ProduceRequest& me
          access.authorize(AclOperation::kWrite, AclResource::transactional_id(*message.transactional_id));
 }
 
+// The batch is whole, but its partition may still refuse it.
+void note_producer(const Request& request, const Uuid& topic, ByteView batch) {
+  const security::Caller& caller = request.caller();
+  const auto records = static_cast<uint32_t>(std::max(wire::BatchView::parse(batch)->record_count(), 0));
+  request.services()
+      .activity.producers_of(request.shard().index())
+      .add({topic, request.client_id(), caller.principal.text, caller.host}, records, batch.size(),
+           request.received_ns() / 1'000'000);
+}
+
 class ProduceOperation final : public replica::AppendObserver,
                                public std::enable_shared_from_this<ProduceOperation> {
  public:
@@ -338,6 +348,7 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
   auto refusal = state.refused_at_connection.keep_order(range, [&] { return check(place, data, range); });
   if (refusal) return refuse(slot, *refusal);
   const MutableBytes batch = mutable_bytes(*data.records);
+  note_producer(*request_, place.topic_id, batch);
   if (place.partition == nullptr || (range && range->is_transactional) ||
       needs_validation_pool(shard, *place.partition, batch))
     return append_later(place, data.index, batch, range, slot);

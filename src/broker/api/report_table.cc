@@ -61,6 +61,10 @@ Right right_for_contents(std::string_view path) {
   return path.find(reports::kArchivedSettings) == std::string_view::npos ? Right() : right_to_see_users(path);
 }
 
+Right right_for_activity(std::string_view question) {
+  return asks_for_clients(question) ? right_to_see_users(question) : Right();
+}
+
 Right right_for_question(std::string_view question) {
   return writes_to_store(question) ? Right(security::AclOperation::kAlter) : Right();
 }
@@ -72,7 +76,7 @@ const ServedReport kServedReports[] = {
     {.name = reports::kCuts, .ask = tell_cuts},
     {.name = reports::kReach, .ask = tell_reach},
     {.name = reports::kLinks, .ask = tell_links},
-    {.name = reports::kActivity, .ask = ask_activity},
+    {.name = reports::kActivity, .right = right_for_activity, .ask = ask_activity},
     {.name = reports::kArchiveStatus, .ask = ask_archive_status},
     {.name = reports::kArchiveContents, .right = right_for_contents, .ask = ask_archive_contents},
     {.name = reports::kArchiveQuestion, .right = right_for_question, .ask = ask_archive_question}};

@@ -14,6 +14,10 @@ bool has_remote_storage(const control::Image& image, const std::string& topic) {
   return found != configs->end() && found->second == "true";
 }
 
+int64_t known_ms(const link::LagSum& sum) {
+  return sum.total() && (sum.records == 0 || sum.ms > 0) ? sum.ms : -1;
+}
+
 }  // namespace
 
 GroupLag::GroupLag(GroupService& service)
@@ -91,13 +95,23 @@ void GroupLag::one_answered() {
 
 void GroupLag::publish() {
   Report report{{}, offsets_.incomplete, node_.clock.monotonic_ns()};
+  const auto before = last_report();
   for (const auto& [names, all] : offsets_.by_group_and_topic) {
     if (all.empty()) continue;
     const Uuid topic = image_->find_topic(names.second)->id;
     Row row{names.first, names.second};
-    for (const auto& one : all) row.sum.add(partitions_.at({topic, one.partition}).lag_of(one.offset, now_));
+    const bool is_known = before && before->watches.contains(row.group);
+    ProgressWatch& watch =
+        report.watches.try_emplace(row.group, is_known ? &before->watches.at(row.group) : nullptr, now_)
+            .first->second;
+    for (const auto& one : all) {
+      const auto lag = partitions_.at({topic, one.partition}).lag_of(one.offset, now_);
+      row.sum.add(lag);
+      watch.add(row.topic, one, lag);
+    }
     report.rows.push_back(std::move(row));
   }
+  for (auto& [group, watch] : report.watches) watch.end_round();
   const auto lags = by_group(report.rows);
   const Lock lock(mutex_);
   history_.add(lags, now_, report.incomplete == 0);
@@ -109,10 +123,8 @@ std::vector<LagHistory::Lag> GroupLag::by_group(const std::vector<Row>& rows) {
   for (const Row& row : rows) sums[row.group].add(row.sum);
   std::vector<LagHistory::Lag> lags;
   lags.reserve(sums.size());
-  for (const auto& [group, sum] : sums) {
-    const bool has_time = sum.total() && (sum.records == 0 || sum.ms > 0);
-    lags.push_back({group, sum.total().value_or(-1), has_time ? sum.ms : -1, sum.deleted});
-  }
+  for (const auto& [group, sum] : sums)
+    lags.push_back({group, sum.total().value_or(-1), known_ms(sum), sum.deleted});
   return lags;
 }
 
@@ -126,11 +138,46 @@ std::vector<LagHistory::Point> GroupLag::history_of(std::string_view group, size
   return history_.of(group, most_points);
 }
 
+std::shared_ptr<const GroupLag::Report> GroupLag::last_report() const {
+  const Lock lock(mutex_);
+  return report_;
+}
+
+std::optional<reports::GroupProgress> GroupLag::progress_of(std::string_view group) const {
+  constexpr uint32_t kShortestTrendSeconds = 60, kTrendSeconds = 120;
+  const Lock lock(mutex_);
+  if (!report_) return std::nullopt;
+  const auto watch = report_->watches.find(group);
+  const auto points = history_.of(group, SIZE_MAX);
+  if (watch == report_->watches.end() || points.empty()) return std::nullopt;
+  reports::GroupProgress progress{.age_ms = (node_.clock.monotonic_ns() - report_->made_ns) / 1'000'000,
+                                  .last = points.back().told(),
+                                  .deleted_unread = history_.deleted_of(group),
+                                  .moved = watch->second.moved(),
+                                  .standstill = watch->second.standstill()};
+  for (const LagHistory::Point& point : points) {
+    const uint32_t age = points.back().time - point.time;
+    if (age >= (progress.earlier.time < 0 ? kShortestTrendSeconds : kTrendSeconds))
+      progress.earlier = point.told();
+  }
+  return progress;
+}
+
+reports::Activity<reports::TopicReader> GroupLag::readers_of(std::string_view topic) const {
+  const auto report = last_report();
+  reports::Activity<reports::TopicReader> told{.is_off = interval_ms_ == 0};
+  if (!report) return told;
+  told.is_partial = report->incomplete > 0;
+  for (const Row& row : report->rows) {
+    if (row.topic == topic)
+      told.items.push_back({row.group, row.sum.total().value_or(-1), known_ms(row.sum)});
+  }
+  return told;
+}
+
 void GroupLag::show(MetricSink& sink) const {
   constexpr int64_t kLongestRoundMs = 60'000;
-  Lock lock(mutex_);
-  const auto report = report_;
-  lock.unlock();
+  const auto report = last_report();
   if (!report || (node_.clock.monotonic_ns() - report->made_ns) / 1'000'000 > interval_ms_ + kLongestRoundMs)
     return;
   sink.gauge("tributary_consumergroup_lag_incomplete",

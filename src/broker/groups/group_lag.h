@@ -1,10 +1,11 @@
 // Measures the lag of the groups that this broker coordinates. Each round reads their offsets, asks all
 // leaders at the same time, and publishes the result for /metrics and the console. Control thread, except
-// interval_ms(), show(), history_of() and deleted_of().
+// the methods that are const.
 #pragma once
 #include "groups/lag_history.h"
 #include "groups/lag_offsets.h"
 #include "groups/lag_probe.h"
+#include "groups/progress_watch.h"
 #include "tributary/base/mutex.h"
 
 namespace tributary::broker {
@@ -21,6 +22,8 @@ class GroupLag {
   void show(MetricSink& sink) const;
   std::vector<LagHistory::Point> history_of(std::string_view group, size_t most_points) const;
   int64_t deleted_of(std::string_view group) const;
+  std::optional<reports::GroupProgress> progress_of(std::string_view group) const;
+  reports::Activity<reports::TopicReader> readers_of(std::string_view topic) const;
 
  private:
   struct Row {
@@ -31,6 +34,7 @@ class GroupLag {
     std::vector<Row> rows;
     size_t incomplete = 0;
     int64_t made_ns = 0;
+    std::map<std::string, ProgressWatch, std::less<>> watches = {};
   };
 
   void take(LagOffsets offsets);
@@ -38,6 +42,7 @@ class GroupLag {
   Endpoint address_of(NodeId broker, const control::EndpointImage& advertised) const;
   void one_answered();
   void publish();
+  std::shared_ptr<const Report> last_report() const;
   static std::vector<LagHistory::Lag> by_group(const std::vector<Row>& rows);
 
   GroupService& service_;

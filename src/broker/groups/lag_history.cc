@@ -1,6 +1,7 @@
 #include "groups/lag_history.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace tributary::broker {
@@ -35,6 +36,10 @@ void add_lag_point(LagPoints& points, const LagHistory::Point& point, size_t mos
 }
 
 }  // namespace
+
+reports::GroupLags::Point LagHistory::Point::told() const {
+  return {int64_t{time} * 1000, records, seconds < 0 ? -1 : std::llround(seconds * 1e3)};
+}
 
 void LagHistory::add(const std::vector<Lag>& lags, TimestampMs now, bool is_complete) {
   constexpr int64_t kMissedSeconds = 300;

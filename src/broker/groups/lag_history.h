@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tributary/base/ids.h"
+#include "tributary/reports/activity.h"
 
 namespace tributary::broker {
 
@@ -20,6 +21,8 @@ class LagHistory {
     int64_t records = 0;  // -1: not known
     uint32_t time = 0;    // seconds since 1970
     float seconds = 0;    // -1: not known
+
+    reports::GroupLags::Point told() const;
   };
   struct Lag {
     std::string_view group;

@@ -18,14 +18,18 @@ bool is_fit_for_label(const std::string& id) {
   return id.size() <= kLongest && json_text(nlohmann::json(id)).find("\xEF\xBF\xBD") == std::string::npos;
 }
 
-std::map<group::TopicPartition, Offset> committed_or_assigned(const group::StoredGroup& group,
-                                                              const control::Image& image) {
-  std::map<group::TopicPartition, Offset> offsets;
+std::map<group::TopicPartition, LagOffsets::Committed> committed_or_assigned(const group::StoredGroup& group,
+                                                                             const control::Image& image) {
+  auto assigned = assigned_partitions(group, image);
+  std::map<group::TopicPartition, LagOffsets::Committed> offsets;
   for (const auto& [name, committed] : group.offsets) {
-    if (committed.offset >= 0) offsets.emplace_hint(offsets.end(), name, committed.offset);
+    if (committed.offset >= 0)
+      offsets.insert(offsets.end(), {name, {name.partition, committed.offset, !assigned.empty()}});
   }
-  for (group::TopicPartition& name : assigned_partitions(group, image))
-    offsets.try_emplace(std::move(name), link::PartitionLag::kNoCommit);
+  for (group::TopicPartition& name : assigned) {
+    const LagOffsets::Committed none{name.partition, link::PartitionLag::kNoCommit};
+    offsets.try_emplace(std::move(name), none).first->second.is_unread = false;
+  }
   return offsets;
 }
 
@@ -50,8 +54,7 @@ Status read_offsets_of(group::View& view, const control::Image& image, int32_t p
     TRIBUTARY_ASSIGN(const group::StoredGroup group, view.load(partition, id));
     const auto offsets = committed_or_assigned(group, image);
     taken += std::max({group.offsets.size(), offsets.size(), kLeastOfGroup});
-    for (const auto& [name, offset] : offsets)
-      found.by_group_and_topic[{id, name.topic}].push_back({name.partition, offset});
+    for (const auto& [name, offset] : offsets) found.by_group_and_topic[{id, name.topic}].push_back(offset);
   }
   return {};
 }

@@ -8,7 +8,8 @@ namespace tributary::broker {
 struct LagOffsets {
   struct Committed {
     int32_t partition;
-    Offset offset;  // or PartitionLag::kNoCommit
+    Offset offset;           // or PartitionLag::kNoCommit
+    bool is_unread = false;  // the group's members read other partitions, but not this one
   };
   std::map<std::pair<std::string, std::string>, std::vector<Committed>> by_group_and_topic;
   size_t incomplete = 0;  // partitions of __consumer_offsets with groups that are left out

@@ -138,7 +138,8 @@ std::optional<PartitionLag::Lag> PartitionLag::lag_of(Offset committed, Timestam
   if (!position.arrival)
     position.arrival = history_.arrival_of(position.next);  // before the history gets thin
   const int64_t ms = now - position.arrival.value_or(history_.beginning());
-  return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt, position.deleted, may_be_marker};
+  return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt, position.deleted, may_be_marker,
+             position.next};
 }
 
 void LagSum::add(const std::optional<PartitionLag::Lag>& lag) {

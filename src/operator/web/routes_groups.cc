@@ -9,7 +9,7 @@ constexpr size_t kMostLagPoints = 1000;
 
 Reply get_groups(Call& call) {
   ops::GroupPageOptions options;
-  call.page(options, {"name", "state", "lag"}).take("state", options.state);
+  call.page(options, {"name", "state", "lag", "lag_seconds"}).take("state", options.state);
   return call.take("activity", options.activity, kNotInCommand).run(ops::group_page, options);
 }
 

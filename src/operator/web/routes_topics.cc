@@ -1,6 +1,8 @@
 #include "routes.h"
+#include "tributary/base/text.h"
 #include "tributary/config/setting.h"
 #include "tributary/ops/config_verbs.h"
+#include "tributary/ops/topic_clients.h"
 #include "tributary/ops/topic_verbs.h"
 
 namespace tributary::web {
@@ -44,6 +46,11 @@ Reply get_partitions(Call& call) {
   return call.run(ops::partition_page, options);
 }
 
+Reply get_clients(Call& call) {
+  ops::TopicClientsOptions options;
+  return call.named(options.topic).run(ops::topic_clients, options);
+}
+
 Reply post_partitions(Call& call) {
   ops::TopicAddPartitionsOptions options;
   call.named(options.topics.names).need("total", options.total, "--partitions").dry_run(options.dry_run);
@@ -51,10 +58,27 @@ Reply post_partitions(Call& call) {
   return call.run(ops::topic_add_partitions, options);
 }
 
+template <typename Known>
+void add_help(Json& setting, const Known* known) {
+  if (known == nullptr) return;
+  setting["description"] = known->doc;
+  setting["unit"] = known->unit == config::Unit::kNone ? Json(nullptr) : Json(config::unit_name(known->unit));
+  const std::string_view allowed =
+      known->type == config::ValueType::kBoolean ? "true|false" : trim(known->allowed, "+~");
+  setting["choices"] =
+      allowed.find('|') == std::string_view::npos ? Json::array() : Json(split(allowed, '|'));
+  setting["is_list"] = known->type == config::ValueType::kList;
+}
+
 Reply settings_of(Call& call, const ops::ConfigTarget& target) {
   call.command.add_flag("--all");
   const ops::ConfigListOptions options{target, {}, true};
   TRIBUTARY_ASSIGN(Json resource, only_item(call, call.run(ops::config_list, options)));
+  for (Json& setting : resource["configs"]) {
+    const std::string name = setting["name"];
+    target.topics.empty() ? add_help(setting, config::find_setting(name))
+                          : add_help(setting, config::find_topic_setting(name));
+  }
   return std::move(resource["configs"]);
 }
 
@@ -119,6 +143,7 @@ constexpr Route kTopicRoutes[] = {
     {"DELETE", "/v1/topics/*", "topic delete", delete_topic},
     {"GET", "/v1/topics/*/partitions", "topic describe", get_partitions},
     {"POST", "/v1/topics/*/partitions", "topic add-partitions", post_partitions},
+    {"GET", "/v1/topics/*/clients", "topic clients", get_clients},
     {"GET", "/v1/topics/*/settings", "config list", get_topic_settings},
     {"PATCH", "/v1/topics/*/settings", "topic alter-config", patch_topic_settings},
     {"GET", "/v1/brokers/*/settings", "config list", get_broker_settings},

@@ -158,6 +158,17 @@ TEST(Golden, Activity) {
               R"({"is_off":true,"items":[[1,2,3,4,5,6,7,8]]})");
 }
 
+TEST(Golden, ClientsAndProgress) {
+  expect_key(kTopicWriters, {"t"}, R"(tributary.activity/{"ask":"writers","topic":"t"})");
+  expect_text(Activity<TopicWriter>{.is_partial = true, .items = {{"c", "User:u", "h", 1, 2, 3}}},
+              R"({"is_partial":true,"items":[["c","User:u","h",1,2,3]]})");
+  expect_text(Activity<TopicReader>{.items = {{"g", 1, 2}}}, R"({"items":[["g",1,2]]})");
+  expect_text(
+      GroupProgress{1, 2, {3, 4, 5}, {6, 7, 8}, 9, 10, Standstill{"t", 1, 2, 3, 4, true}},
+      R"({"place":1,"age_ms":2,"last":[3,4,5],"earlier":[6,7,8],"deleted_unread":9,"moved":10,)"
+      R"("standstill":{"topic":"t","partition":1,"committed":2,"next":3,"since":4,"is_unread":true}})");
+}
+
 TEST(OtherVersions, WhatTheyLack_StaysUnknown) {
   const auto copy = read_parts<LinkPartition>({R"({"topic":"t","lag":null})"}).value();
   EXPECT_FALSE(copy.lag || copy.kept || copy.lag_seconds);

@@ -51,7 +51,7 @@ void add_group_queries(CLI::App& group, Session& session) {
   list.add_option("--types,--type", listing.types,
                   "List only groups of these types: classic, consumer, streams")
       ->type_name("LIST");
-  list.add_flag("--lag", listing.lag, "Also measure the lag of each group");
+  list.add_flag("--lag", listing.lag, "Also measure the lag of each group, and say why it is behind");
 
   CLI::App& describe = *group.add_subcommand("describe", "Show members, offsets and lag of groups");
   auto& options = bind(describe, session, run_group_describe);

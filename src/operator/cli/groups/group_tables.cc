@@ -24,6 +24,7 @@ void print_group_summary(Output& out, const DescribedGroup& d) {
       {"MEMBERS", std::to_string(d.group.members.size())},
       {"TOTAL-LAG", lag_cell(d.total.lag)}};
   if (d.total.deleted_unread > 0) lines.emplace_back("DELETED-UNREAD", lag_cell(d.total.deleted_unread));
+  if (d.total.lag > 0) lines.emplace_back("REASON", d.reason.text);
   out.print(to_lines(lines));
 }
 
@@ -62,13 +63,14 @@ void print_group_offsets(Output& out, const DescribedGroup& d) {
 
 void print_group_list(Output& out, const std::vector<ListedGroup>& groups, const GroupListOptions& options) {
   std::vector<std::string> columns{"COORDINATOR", "GROUP", "STATE", "TYPE", "PROTOCOL"};
-  if (options.lag) columns.insert(columns.end(), {"LAG", "DELETED-UNREAD"});
+  if (options.lag) columns.insert(columns.end(), {"LAG", "DELETED-UNREAD", "REASON"});
   Table table(std::move(columns));
   for (const ListedGroup& group : groups) {
     std::vector<std::string> row{std::to_string(group.broker), group.name, cell_of(group.state),
                                  cell_of(group.type), cell_of(group.protocol_type)};
     if (group.total)
-      row.insert(row.end(), {lag_cell(group.total->lag), lag_cell(group.total->deleted_unread)});
+      row.insert(row.end(),
+                 {lag_cell(group.total->lag), lag_cell(group.total->deleted_unread), group.reason->text});
     table.add(std::move(row));
   }
   print_rows(out, table);

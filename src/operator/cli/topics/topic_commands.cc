@@ -54,6 +54,11 @@ void add_topic_queries(CLI::App& topic, Session& session) {
   describe.add_flag("-p,--partitions,--print-partitions", options.partitions, "Show only the partitions");
   describe.add_flag("-a,--all-configs", options.all_configs,
                     "Include settings that have their default value");
+
+  CLI::App& clients =
+      *topic.add_subcommand("clients", "Show the groups that read a topic, and its producers");
+  auto& which = bind(clients, session, topic_clients, print_topic_clients);
+  clients.add_option("topic,--topic", which.topic, "The topic")->type_name("TOPIC")->required();
 }
 
 void add_delete(CLI::App& topic, Session& session) {

@@ -6,6 +6,7 @@
 
 #include "topics/config_tables.h"
 #include "tributary/base/text.h"
+#include "tributary/config/units.h"
 
 namespace tributary::cli {
 namespace {
@@ -68,10 +69,33 @@ void print_created_topics(Output& out, const std::vector<CreatedTopic>& topics,
 }
 
 void print_topic_list(Output& out, const std::vector<ListedTopic>& topics, const TopicListOptions&) {
-  Table table({"NAME", "PARTITIONS", "REPLICAS"});
-  for (const ListedTopic& topic : topics)
-    table.add({topic.name, std::to_string(topic.partitions), std::to_string(topic.replicas)});
+  const bool has_sizes =
+      std::ranges::any_of(topics, [](const ListedTopic& topic) { return topic.size_bytes.has_value(); });
+  std::vector<std::string> columns{"NAME", "PARTITIONS", "REPLICAS"};
+  if (has_sizes) columns.emplace_back("SIZE");
+  Table table(std::move(columns));
+  for (const ListedTopic& topic : topics) {
+    std::vector<std::string> row{topic.name, std::to_string(topic.partitions),
+                                 std::to_string(topic.replicas)};
+    if (has_sizes)
+      row.push_back(topic.size_bytes ? config::with_unit(*topic.size_bytes, config::Unit::kBytes) : "-");
+    table.add(std::move(row));
+  }
   print_rows(out, table);
+}
+
+void print_topic_clients(Output& out, const TopicClients& clients, const TopicClientsOptions&) {
+  out.section("GROUPS");
+  Table groups({"GROUP", "STATE", "LAG", "REASON"});
+  for (const TopicConsumer& one : clients.groups)
+    groups.add({one.group.name, cell_of(one.group.state), cell_of(one.lag), one.group.reason->text});
+  out.print(groups);
+  out.section("PRODUCERS");
+  Table producers({"CLIENT-ID", "USER", "HOST", "RECORDS/S", "BYTES/S", "IDLE-SECONDS"});
+  for (const TopicProducer& one : clients.producers)
+    producers.add({cell_of(one.client_id), one.principal, one.host, fmt::format("{:.1f}", one.records_in),
+                   fmt::format("{:.0f}", one.bytes_in), std::to_string(one.idle_ms / 1000)});
+  out.print(producers);
 }
 
 void print_described_topics(Output& out, const std::vector<DescribedTopic>& topics,

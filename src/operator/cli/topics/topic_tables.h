@@ -1,6 +1,7 @@
 // Prints the results of `tributary topic` for people.
 #pragma once
 #include "common/session.h"
+#include "tributary/ops/topic_clients.h"
 #include "tributary/ops/topic_verbs.h"
 
 namespace tributary::cli {
@@ -10,6 +11,7 @@ void print_created_topics(Output& out, const std::vector<CreatedTopic>& topics,
 void print_topic_list(Output& out, const std::vector<ListedTopic>& topics, const TopicListOptions&);
 void print_described_topics(Output& out, const std::vector<DescribedTopic>& topics,
                             const TopicDescribeOptions& options);
+void print_topic_clients(Output& out, const TopicClients& clients, const TopicClientsOptions&);
 void print_deleted_topics(Output& out, const std::vector<TopicOutcome>& outcomes,
                           const TopicDeleteOptions& options);
 void print_altered_topics(Output& out, const std::vector<ConfigOutcome>& outcomes,

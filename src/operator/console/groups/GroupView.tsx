@@ -1,11 +1,13 @@
 import { pathOf } from "../api/client";
 import { Resource, useResource } from "../api/resource";
 import { Group, GroupOffset, Lag, LagPoint, Member } from "../api/schema";
+import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { LineChart, Series } from "../charts/LineChart";
 import { compact, integer, largest, plural, seconds, UNKNOWN } from "../text/format";
 import { Text } from "../text/Text";
 import { openDialog } from "../ui/Dialog";
+import { Empty } from "../ui/Empty";
 import { LocalTable, SearchBox, useListing } from "../ui/lists";
 import { Notice } from "../ui/Notice";
 import { Panel } from "../ui/Panel";
@@ -14,6 +16,7 @@ import { Column } from "../ui/Table";
 import { Tabs, TopicLink, View } from "../ui/View";
 import { DeleteGroup, ResetOffsets } from "./dialogs";
 import { DeletedUnread, GroupState } from "./group";
+import { ReasonNotice } from "./reason";
 
 const RECORDS: Series<LagPoint>[] = [{ label: "Now", color: "accent", valueOf: ({ lag }) => lag }];
 const SECONDS: Series<LagPoint>[] = [{ label: "Now", color: "violet", valueOf: ({ lag_seconds }) => lag_seconds }];
@@ -99,20 +102,29 @@ function Tables({ described, tab }: { described: Resource<Group>; tab: string })
   );
 }
 
+const NoSuchGroup = ({ group }: { group: string }) => (
+  <View title={group} parent="groups">
+    <Empty icon="groups" title="There is no such group">
+      It may have been deleted, or its offsets have expired. <a href={href(["groups"])}>See all groups</a>.
+    </Empty>
+  </View>
+);
+
 export function GroupView({ group, tab = "offsets" }: { group: string; tab?: string }) {
   const described = useResource<Group>(pathOf("groups", group));
   const lag = useResource<Lag | null>(pathOf("groups", group, "/lag"));
   const { data } = described;
+  if (described.error?.status === 404) return <NoSuchGroup group={group} />;
   const summary =
     data &&
     `${plural(data.members.length, "member")} · ${plural(data.offsets.length, "partition")} · ${data.type} protocol · coordinated by broker ${data.coordinator}`;
   const actions = (
     <>
-      <ChangeButton icon="trash" onClick={() => openDialog(<DeleteGroup group={group} />)}>
-        Delete
-      </ChangeButton>
       <ChangeButton kind="primary" icon="replay" onClick={() => openDialog(<ResetOffsets group={group} />)}>
         Reset offsets
+      </ChangeButton>
+      <ChangeButton kind="quiet" icon="trash" onClick={() => openDialog(<DeleteGroup group={group} />)}>
+        Delete
       </ChangeButton>
     </>
   );
@@ -131,6 +143,7 @@ export function GroupView({ group, tab = "offsets" }: { group: string; tab?: str
           text="They are no part of its lag. Its consumers go on as their auto.offset.reset says."
         />
       )}
+      {data && data.reason.kind !== "caught_up" && data.reason.kind !== "lost" && <ReasonNotice reason={data.reason} />}
       <div className="halves">
         <Panel title="Lag in records" of={lag}>
           {(known) => (

@@ -9,12 +9,12 @@ import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
 import { DeletedUnread, GroupState } from "./group";
+import { ReasonCell } from "./reason";
 
 const COLUMNS: Column<GroupRow>[] = [
   { title: "Name", sort: "name", cell: ({ group }) => <NameLink to={href(["groups", group])}>{group}</NameLink> },
   { title: "State", sort: "state", cell: ({ state }) => <GroupState state={state} /> },
   { title: "Type", look: "minor", cell: ({ type }) => type ?? UNKNOWN },
-  { title: "Coordinator", look: "minor", cell: ({ coordinator }) => `Broker ${coordinator}` },
   {
     title: "Lag in records",
     sort: "lag",
@@ -27,7 +27,13 @@ const COLUMNS: Column<GroupRow>[] = [
       </div>
     ),
   },
-  { title: "Lag in time", look: "number minor", cell: ({ activity }) => seconds(activity?.lag_seconds) },
+  {
+    title: "Lag in time",
+    sort: "lag_seconds",
+    look: "number minor",
+    cell: ({ activity }) => seconds(activity?.lag_seconds),
+  },
+  { title: "Progress", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
 ];
 
 export function GroupsView() {

@@ -3,6 +3,7 @@ import { pathOf } from "../api/client";
 import { href, navigate } from "../app/route";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { TIME_EXAMPLE } from "../records/SearchForm";
+import { withoutCommas } from "../text/format";
 import { Choices, Row, Select, TextField } from "../ui/fields";
 
 type Target = "start" | "end" | "time" | "offset" | "shift";
@@ -17,8 +18,8 @@ const TARGETS: Choices<Target> = [
 
 const INPUTS = {
   time: { label: "Time (UTC)", placeholder: TIME_EXAMPLE, optionOf: (text: string) => ({ to: `@${text}` }) },
-  offset: { label: "Offset", placeholder: "100", optionOf: (text: string) => ({ to_offset: text }) },
-  shift: { label: "Shift by", placeholder: "-10", optionOf: (text: string) => ({ shift_by: text }) },
+  offset: { label: "Offset", placeholder: "100", optionOf: (text: string) => ({ to_offset: withoutCommas(text) }) },
+  shift: { label: "Shift by", placeholder: "-10", optionOf: (text: string) => ({ shift_by: withoutCommas(text) }) },
 };
 
 export function ResetOffsets({ group }: { group: string }) {

@@ -12,6 +12,7 @@ import { Panel } from "../ui/Panel";
 import { Stat, Stats } from "../ui/Stats";
 import { View } from "../ui/View";
 import { HealthPanel } from "./HealthPanel";
+import { LateGroupsPanel } from "./LateGroupsPanel";
 import { QuorumPanel } from "./QuorumPanel";
 import { RacksPanel } from "./RacksPanel";
 import { Welcome } from "./Welcome";
@@ -84,6 +85,7 @@ export function OverviewView() {
       <HealthPanel />
       {cluster && topics === 0 && <Welcome cluster={cluster} />}
       <Figures activity={activity} />
+      <LateGroupsPanel />
       <Sources />
       <div className="halves">
         <Panel title="Throughput" of={activity}>

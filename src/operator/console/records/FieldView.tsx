@@ -1,7 +1,9 @@
 import { Field } from "../api/schema";
 import { hex, hexLines } from "../text/bytes";
+import { capital } from "../text/format";
 import { isJson, Json } from "../text/Json";
 import { Text } from "../text/Text";
+import { keyCondition, Narrowing, narrowingLeaf, stepThroughParts } from "./narrow";
 import { bytesOf } from "./record";
 
 const LONGEST_LINE = 200;
@@ -29,12 +31,14 @@ export function looksOf({ text, cut }: Field): Look[] {
   return isJson(text, cut) ? ["json", "text", "hex"] : ["text", "hex"];
 }
 
-export function FieldBlock({ field, look, label }: { field: Field; look: Look; label: string }) {
+export function FieldBlock({ field, look, name }: { field: Field; look: Look; name: "key" | "value" }) {
   const text = field.text ?? "";
   return (
-    <pre className={`block ${look}`} tabIndex={0} role="group" aria-label={label}>
-      {look === "json" && <Json text={text} />}
-      {look === "text" && <Text multiline>{text}</Text>}
+    <pre className={`block ${look}`} tabIndex={0} role="group" aria-label={capital(name)} onKeyDown={stepThroughParts}>
+      <Narrowing condition={name === "key" && look !== "hex" ? keyCondition(field) : null}>
+        {look === "json" && <Json text={text} leaf={name === "value" ? narrowingLeaf : undefined} />}
+        {look === "text" && <Text multiline>{text}</Text>}
+      </Narrowing>
       {look === "hex" &&
         hexLines(bytesOf(field)).map(({ position, digits, letters }) => (
           <span key={position}>

@@ -10,6 +10,7 @@ import { Button, CopyButton } from "../ui/Button";
 import { Segments } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 import { FieldBlock, Look, looksOf } from "./FieldView";
+import { headerCondition, Narrowing, stepThroughParts } from "./narrow";
 import { bytesOf, idOf, readWhole, save } from "./record";
 
 const LOOK_NAMES = { json: "JSON", text: "Text", hex: "Hex" };
@@ -67,7 +68,7 @@ function Part({ topic, record, name }: Props & { name: "key" | "value" }) {
         />
       )}
       {fault && <Notice tone="bad" title="The download failed" text={fault} />}
-      <FieldBlock field={field} look={look} label={capital(name)} />
+      <FieldBlock field={field} look={look} name={name} />
     </div>
   );
 }
@@ -118,14 +119,16 @@ export function RecordDetail({ topic, record }: Props) {
               </span>
             )}
           </div>
-          <dl className="block headers" tabIndex={0}>
+          <dl className="block headers" tabIndex={0} onKeyDown={stepThroughParts}>
             {headers.map(({ key, value }, index) => (
               <div key={index}>
                 <dt className="json-key">
                   <HeaderText field={key} />
                 </dt>
                 <dd>
-                  <HeaderText field={value} />
+                  <Narrowing condition={headerCondition(key, value)}>
+                    <HeaderText field={value} />
+                  </Narrowing>
                 </dd>
               </div>
             ))}

@@ -12,6 +12,7 @@ import { Empty } from "../ui/Empty";
 import { ChosenRecord } from "./ChosenRecord";
 import { ExportDialog } from "./ExportDialog";
 import { FieldLine } from "./FieldView";
+import { Narrow } from "./narrow";
 import { produced, ProduceDialog } from "./ProduceDialog";
 import { idOf } from "./record";
 import { hasLostItsPlace, isComplete } from "./scan";
@@ -117,6 +118,11 @@ export function RecordsPanel({ topic }: { topic: string }) {
   const chosen = useParam("record");
   const canExport = useSession().data?.can_export && !options.tail && scan.error?.status !== 403;
   const { records, matched } = scan;
+  function narrow(condition: string) {
+    const before = options.filter && !scan.error ? scan.filter : "";
+    if (before?.endsWith(condition)) return;
+    setParams({ filter: before ? `${/\bor\b/.test(before) ? `(${before})` : before} and ${condition}` : condition });
+  }
   return (
     <div className={chosen ? "split" : undefined}>
       <section className="card" aria-label="Records">
@@ -153,7 +159,9 @@ export function RecordsPanel({ topic }: { topic: string }) {
         )}
       </section>
       {chosen && (
-        <ChosenRecord key={chosen} topic={topic} id={chosen} listed={records.find((one) => idOf(one) === chosen)} />
+        <Narrow.Provider value={narrow}>
+          <ChosenRecord key={chosen} topic={topic} id={chosen} listed={records.find((one) => idOf(one) === chosen)} />
+        </Narrow.Provider>
       )}
     </div>
   );

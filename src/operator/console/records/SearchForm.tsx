@@ -1,12 +1,13 @@
 import { useState } from "react";
 import { Search } from "../api/schema";
 import { setParams, useParam, useRoute } from "../app/route";
-import { splitList } from "../text/format";
+import { splitList, withoutCommas } from "../text/format";
 import { Button } from "../ui/Button";
 import { Check, Choices, Form, Segments, TextField } from "../ui/fields";
 import { useDraft } from "../ui/hooks";
 import { Icon } from "../ui/Icon";
 import { Notice } from "../ui/Notice";
+import { FilterHelpButton } from "./FilterHelp";
 
 export const TIME_EXAMPLE = "2026-12-26 09:00, or -1h";
 
@@ -95,7 +96,8 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
     const isValid = /^[\d\s,]*$/.test(partitions);
     setFault(isValid ? "" : "Partitions are numbers with commas between them, such as 0, 3.");
     if (!isValid) return;
-    setParams({ filter, partitions, offset, from, to, order: newOrder === "newest" ? null : newOrder, record: null });
+    const chosen = { filter, partitions, offset: withoutCommas(offset), from, to };
+    setParams({ ...chosen, order: newOrder === "newest" ? null : newOrder, record: null });
     onSearch();
   }
 
@@ -104,6 +106,7 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
       <div className="query-line">
         <FilterBox value={filter} onChange={setFilter} />
         <Button type="submit">Search</Button>
+        <FilterHelpButton />
         <Segments label="Order" value={order} onChange={search} choices={ORDERS} />
         <Button kind="quiet" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           Options{narrowed > 0 && <span className="badge tone-info">{narrowed}</span>}

@@ -1,6 +1,6 @@
 import { useState } from "react";
 import { useResource } from "../api/resource";
-import { Setting } from "../api/schema";
+import { DescribedSetting } from "../api/schema";
 import { useParam } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
@@ -8,7 +8,7 @@ import { bytes, milliseconds, UNKNOWN, words } from "../text/format";
 import { Text } from "../text/Text";
 import { Badge } from "../ui/Badge";
 import { openDialog } from "../ui/Dialog";
-import { TextField } from "../ui/fields";
+import { Select, TextField } from "../ui/fields";
 import { LocalTable, ParamCheck, SearchBox, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
@@ -35,12 +35,24 @@ function glossOf(name: string, value: string): string | undefined {
   return name.endsWith(".bytes") ? bytes(Number(value)) : undefined;
 }
 
-function unitsOf(name: string): string | undefined {
+function hintOf(name: string, setting?: DescribedSetting): string | undefined {
+  if (setting?.choices?.length) return `With commas between them: ${setting.choices.join(", ")}`;
   if (name.endsWith(".ms")) return "Milliseconds, or with a unit: 30s, 12h, 7d";
-  return name.endsWith(".bytes") ? "Bytes, or with a unit: 500MB, 10GiB" : undefined;
+  if (name.endsWith(".bytes")) return "Bytes, or with a unit: 500MB, 10GiB";
+  return setting?.unit ? `In ${setting.unit}` : undefined;
 }
 
-function SetSetting({ target, setting }: { target: Target; setting?: Setting }) {
+/** Descriptions have code between backticks. */
+function About({ setting }: { setting?: DescribedSetting }) {
+  if (!setting?.description) return null;
+  return (
+    <span className="about">
+      {setting.description.split("`").map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}
+    </span>
+  );
+}
+
+function SetSetting({ target, setting }: { target: Target; setting?: DescribedSetting }) {
   const [name, setName] = useState(setting?.name ?? "");
   const [value, setValue] = useState(setting?.value ?? "");
   const isNew = name !== "" && (setting ? value !== (setting.value ?? "") : true);
@@ -51,13 +63,23 @@ function SetSetting({ target, setting }: { target: Target; setting?: Setting }) 
       call={isNew ? { method: "PATCH", path: target.path, body: { set: [`${name}=${value}`] } } : null}
     >
       {!setting && <TextField label="Name" value={name} onChange={setName} />}
-      <TextField
-        label={setting?.name ?? "Value"}
-        type={setting?.sensitive ? "password" : "text"}
-        hint={glossOf(name, value) ?? unitsOf(name)}
-        value={value}
-        onChange={setValue}
-      />
+      <About setting={setting} />
+      {setting?.choices?.length && !setting.is_list ? (
+        <Select
+          label={setting.name}
+          value={value}
+          onChange={setValue}
+          choices={[...new Set([setting.value ?? "", ...setting.choices])].map((one) => [one, one])}
+        />
+      ) : (
+        <TextField
+          label={setting?.name ?? "Value"}
+          type={setting?.sensitive ? "password" : "text"}
+          hint={glossOf(name, value) ?? hintOf(name, setting)}
+          value={value}
+          onChange={setValue}
+        />
+      )}
     </ChangeDialog>
   );
 }
@@ -73,7 +95,7 @@ function ResetSetting({ target: { path, owner }, name }: { target: Target; name:
   );
 }
 
-function Value({ setting: { name, value, sensitive } }: { setting: Setting }) {
+function Value({ setting: { name, value, sensitive } }: { setting: DescribedSetting }) {
   if (sensitive) return <Badge>Secret</Badge>;
   if (!value) return <span className="muted">{UNKNOWN}</span>;
   return (
@@ -86,8 +108,8 @@ function Value({ setting: { name, value, sensitive } }: { setting: Setting }) {
   );
 }
 
-function columnsOf(target: Target): Column<Setting>[] {
-  const actions = (setting: Setting) => (
+function columnsOf(target: Target): Column<DescribedSetting>[] {
+  const actions = (setting: DescribedSetting) => (
     <>
       {setting.source === target.ownSource && (
         <ChangeButton
@@ -110,6 +132,7 @@ function columnsOf(target: Target): Column<Setting>[] {
   return [
     { title: "Name", look: "mono", sort: "name", by: ({ name }) => name, cell: ({ name }) => name },
     { title: "Value", look: "prose", cell: (setting) => <Value setting={setting} /> },
+    { title: "Description", look: "prose", cell: (setting) => <About setting={setting} /> },
     {
       title: "Source",
       look: "minor",
@@ -128,7 +151,7 @@ export function SettingsPanel(target: Target) {
   const listing = useListing();
   const onlyChanged = Boolean(useParam("changed"));
   // Links keep a record for each mirror among the settings. These come last.
-  const rank = ({ name, source }: Setting) =>
+  const rank = ({ name, source }: DescribedSetting) =>
     name.startsWith("tributary.mirror.") ? 3 : source === target.ownSource ? 0 : source === "DEFAULT_CONFIG" ? 2 : 1;
   const lead = (
     <>
@@ -140,7 +163,7 @@ export function SettingsPanel(target: Target) {
     <Panel
       title="Settings"
       lead={lead}
-      of={useResource<Setting[]>(target.path, 15_000)}
+      of={useResource<DescribedSetting[]>(target.path, 15_000)}
       tools={
         <ChangeButton icon="plus" onClick={() => openDialog(<SetSetting target={target} />)}>
           Set a value

@@ -1,4 +1,4 @@
-import { Fragment } from "react";
+import { Fragment, ReactNode } from "react";
 import { Text } from "./Text";
 
 // A string may lack its end, because previews are cut.
@@ -26,8 +26,41 @@ function kindOf(token: string, next?: string): string | null {
   return /^[a-z]/.test(token) ? "word" : null;
 }
 
+/** Follows the tokens, and knows the place of the last one as a JSON Pointer. */
+class Place {
+  private readonly steps: (string | number)[] = [];
+
+  pass(token: string, isKey: boolean): void {
+    const last = this.steps.length - 1;
+    const step = this.steps[last];
+    if (opens(token)) this.steps.push(token === "[" ? 0 : "");
+    else if (closes(token)) this.steps.pop();
+    else if (token === "," && typeof step === "number") this.steps[last] = step + 1;
+    else if (isKey && last >= 0) this.steps[last] = stringOf(token) ?? "";
+  }
+
+  /** Null if it is too deep to be of use. */
+  get pointer(): string | null {
+    if (this.steps.length > DEEPEST_INDENT) return null;
+    return this.steps.map((step) => `/${String(step).replace(/~/g, "~0").replace(/\//g, "~1")}`).join("");
+  }
+}
+
+/** Null if the token is no whole string. */
+export function stringOf(token: string): string | null {
+  try {
+    return token.startsWith('"') ? (JSON.parse(token) as string) : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Draws a string, number or word that is not a key. */
+export type Leaf = (pointer: string, token: string, content: ReactNode) => ReactNode;
+
 /** Colours and indents JSON token by token. No number is ever parsed, so each keeps all its digits. */
-export function Json({ text, inline }: { text: string; inline?: boolean }) {
+export function Json({ text, inline, leaf }: { text: string; inline?: boolean; leaf?: Leaf }) {
+  const place = leaf && new Place();
   const tokens: string[] = text.match(TOKEN) ?? [];
   let depth = 0;
   const parts = tokens.map((token, index) => {
@@ -38,18 +71,24 @@ export function Json({ text, inline }: { text: string; inline?: boolean }) {
     if (beginsLine && !inline) space = "\n" + "  ".repeat(Math.min(depth, DEEPEST_INDENT));
     if (opens(token)) depth++;
     const kind = kindOf(token, next);
+    place?.pass(token, kind === "key");
     if (!kind)
       return (
         <Text key={index} multiline>
           {space + token}
         </Text>
       );
+    const content = (
+      <span className={`json-${kind}`}>
+        <Text>{token}</Text>
+      </span>
+    );
+    // The last token may be cut.
+    const pointer = kind !== "key" && next !== undefined ? place?.pointer : null;
     return (
       <Fragment key={index}>
         {space}
-        <span className={`json-${kind}`}>
-          <Text>{token}</Text>
-        </span>
+        {leaf && pointer ? leaf(pointer, token, content) : content}
       </Fragment>
     );
   });

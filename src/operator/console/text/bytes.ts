@@ -11,13 +11,15 @@ export const fromBase64 = (text: string) => Uint8Array.from(atob(text), (charact
 
 export const hex = (bytes: Uint8Array) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
 
-/** Lines of 16 bytes: their position, their hex digits, and those that are printable ASCII. */
+const LINE = 8;
+
+/** Lines that fit beside a list: their position, their hex digits, and those bytes that are printable ASCII. */
 export function hexLines(bytes: Uint8Array): { position: string; digits: string; letters: string }[] {
-  return Array.from({ length: Math.ceil(bytes.length / 16) }, (_, line) => {
-    const part = bytes.subarray(line * 16, line * 16 + 16);
+  return Array.from({ length: Math.ceil(bytes.length / LINE) }, (_, line) => {
+    const part = bytes.subarray(line * LINE, (line + 1) * LINE);
     return {
-      position: (line * 16).toString(16).padStart(4, "0"),
-      digits: hex(part).padEnd(47),
+      position: (line * LINE).toString(16).padStart(4, "0"),
+      digits: hex(part).padEnd(3 * LINE - 1),
       letters: Array.from(part, (byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : ".")).join(""),
     };
   });

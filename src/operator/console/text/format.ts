@@ -46,6 +46,9 @@ export const sentence = (text: string) => (COMMON_START.test(text) ? capital(tex
 /** UNDER-MIN-ISR and prior_offset become "Under min isr" and "Prior offset". */
 export const words = (name: string) => capital(name.toLowerCase().replace(/[_-]/g, " "));
 
+/** Offsets are shown as 1,201, and people paste them. */
+export const withoutCommas = (text: string) => text.trim().replace(/,(?=\d{3}(,|$))/g, "");
+
 export const splitList = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 
 export const sum = <T>(items: T[], valueOf: (item: T) => Maybe<Int>) =>

@@ -1,7 +1,7 @@
 import { pathOf, withQuery } from "../api/client";
 import { useRates } from "../api/rates";
 import { useResource } from "../api/resource";
-import { PartitionPage, TopicRow } from "../api/schema";
+import { PartitionPage } from "../api/schema";
 import { href } from "../app/route";
 import { TimelinePanel } from "../archive/TimelinePanel";
 import { ChangeButton } from "../change/ChangeButton";
@@ -9,22 +9,24 @@ import { ProduceDialog } from "../records/ProduceDialog";
 import { RecordsPanel } from "../records/RecordsPanel";
 import { SettingsPanel } from "../settings/SettingsPanel";
 import { bytes, compact, perSecond, plural } from "../text/format";
+import { Badge } from "../ui/Badge";
 import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
 import { Tabs, View } from "../ui/View";
+import { ClientsPanel } from "./ClientsPanel";
 import { DeleteTopic } from "./dialogs";
 import { PartitionsPanel } from "./PartitionsPanel";
 import { countersOf, TopicState } from "./topic";
 
-const TABS = ["records", "partitions", "settings", "timeline"];
+const TABS = ["records", "clients", "partitions", "settings", "timeline"];
 
-function summaryOf({ partitions, replicas, activity }: TopicRow, rate?: number): string {
+function summaryOf({ topic: { partitions, replicas, activity }, is_compacted }: PartitionPage, rate?: number): string {
   const parts = [plural(partitions, "partition"), plural(replicas, "replica")];
-  if (activity)
-    parts.push(
-      `${compact(activity.records)} ${activity.records === 1 ? "record" : "records"}`,
-      bytes(activity.size_bytes),
-    );
+  if (activity) {
+    // It is the number of offsets, and compaction leaves gaps between them.
+    const records = `${compact(activity.records)} ${activity.records === 1 ? "record" : "records"}`;
+    parts.push(is_compacted ? `at most ${records}` : records, bytes(activity.size_bytes));
+  }
   if (rate) parts.push(`${perSecond(rate)} in`);
   return parts.join(" · ");
 }
@@ -43,11 +45,13 @@ export function TopicView({ topic, tab = "records" }: { topic: string; tab?: str
   }
   const actions = (
     <>
-      <ChangeButton icon="trash" onClick={() => openDialog(<DeleteTopic topic={topic} />)}>
+      {!data?.is_copy && (
+        <ChangeButton kind="primary" icon="send" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
+          Produce
+        </ChangeButton>
+      )}
+      <ChangeButton kind="quiet" icon="trash" onClick={() => openDialog(<DeleteTopic topic={topic} />)}>
         Delete
-      </ChangeButton>
-      <ChangeButton kind="primary" icon="send" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
-        Produce
       </ChangeButton>
     </>
   );
@@ -55,12 +59,22 @@ export function TopicView({ topic, tab = "records" }: { topic: string; tab?: str
     <View
       title={topic}
       parent="topics"
-      badge={data && !error && <TopicState topic={data.topic} />}
-      summary={data ? summaryOf(data.topic, rate) : "\u00a0"}
+      badge={
+        data &&
+        !error && (
+          <>
+            <TopicState topic={data.topic} />
+            {data.is_copy && <Badge tone="info">Read-only copy</Badge>}
+            {data.is_compacted && <Badge>Compacted</Badge>}
+          </>
+        )
+      }
+      summary={data ? summaryOf(data, rate) : "\u00a0"}
       actions={actions}
     >
       <Tabs base={["topics", topic]} tabs={TABS} current={tab} />
       {tab === "records" && <RecordsPanel topic={topic} />}
+      {tab === "clients" && <ClientsPanel topic={topic} />}
       {tab === "partitions" && <PartitionsPanel topic={topic} />}
       {tab === "settings" && (
         <SettingsPanel path={pathOf("topics", topic, "/settings")} owner={topic} ownSource="DYNAMIC_TOPIC_CONFIG" />

@@ -56,10 +56,25 @@ export function Tabs({ base, tabs, current }: { base: string[]; tabs: string[]; 
   );
 }
 
+const KEPT_END = 10;
+
+/** A name that does not fit loses its middle, because names often differ only at their ends. */
 export function NameLink({ to, children }: { to: string; children: string }) {
+  const letters = Array.from(children);
+  if (letters.length <= 2 * KEPT_END)
+    return (
+      <a className="name" href={to}>
+        <Text>{children}</Text>
+      </a>
+    );
   return (
-    <a className="name" href={to}>
-      <Text>{children}</Text>
+    <a className="name long-name" href={to} title={visible(children)} aria-label={visible(children)}>
+      <span>
+        <Text>{letters.slice(0, -KEPT_END).join("")}</Text>
+      </span>
+      <span>
+        <Text>{letters.slice(-KEPT_END).join("")}</Text>
+      </span>
     </a>
   );
 }

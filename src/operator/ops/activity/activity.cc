@@ -16,9 +16,7 @@ Result<Metadata> brokers_only(Session& session) {
   return session.cluster().metadata(std::vector<std::string>{});
 }
 
-// No topic has a longer name, and brokers do not measure the lag of a group that has.
 std::vector<std::string> names_to_ask(const std::vector<std::string>& names) {
-  constexpr size_t kLongestAsked = 255;
   std::vector<std::string> list;
   for (const std::string& name : std::set(names.begin(), names.end())) {
     if (name.size() <= kLongestAsked) list.push_back(name);

@@ -7,6 +7,7 @@
 
 #include "tributary/client/kafka_error.h"
 #include "tributary/ops/configs.h"
+#include "tributary/wire/messages/describe_cluster.h"
 #include "tributary/wire/messages/describe_configs.h"
 
 namespace tributary::ops {
@@ -47,6 +48,20 @@ Result<std::vector<reports::Parts>> ask_in_turn(Cluster cluster, int32_t broker,
 }
 
 }  // namespace
+
+Session side_session(Session& session) {
+  Session side;
+  side.open(session.cluster().with_timeout(kActivityTimeout).options());
+  return side;
+}
+
+bool may_ask_for_activity(Cluster& cluster) {
+  constexpr int32_t kDescribeConfigs = 1 << static_cast<int>(security::AclOperation::kDescribeConfigs);
+  wire::DescribeClusterRequest request;
+  request.include_cluster_authorized_operations = true;
+  const auto answer = cluster.ask<wire::DescribeClusterResponse>(client::kAnyBroker, request);
+  return answer && ((*answer)->cluster_authorized_operations & kDescribeConfigs) != 0;
+}
 
 int64_t capped_sum(int64_t one, int64_t other) {
   one = std::max<int64_t>(one, 0);

@@ -13,6 +13,15 @@ namespace tributary::ops {
 
 using reports::LeaderFacts;
 
+// No topic has a longer name, and brokers do not measure the lag of a group that has.
+inline constexpr size_t kLongestAsked = 255;
+
+// For numbers that only add to a result: it waits for a few seconds at most, and nobody reads its report.
+Session side_session(Session& session);
+// Returns false if this login lacks the right, or the cluster does not say. To ask without it would be a
+// denial in the audit log.
+bool may_ask_for_activity(Cluster& cluster);
+
 // By broker, an answer for each question.
 template <typename Row>
 using ActivityReports = std::map<int32_t, std::vector<reports::Activity<Row>>>;

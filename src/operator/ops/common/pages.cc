@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <future>
 
+#include "groups/explain_lag.h"
+#include "transactions/transactions.h"
 #include "tributary/base/text.h"
+#include "tributary/ops/configs.h"
 
 namespace tributary::ops {
 namespace {
@@ -134,7 +137,12 @@ Result<PartitionPage> partition_page(Session& session, const PartitionPageOption
   for (PartitionRow& row : page.items) {
     if (const auto size = sizes.find(row.partition.index); size != sizes.end()) row.size_bytes = size->second;
   }
-  return PartitionPage{std::move(summary.front()), std::move(page)};
+  PartitionPage result{std::move(summary.front()), std::move(page)};
+  if (const auto policy =
+          read_config(session.cluster(), {ConfigResource::Type::kTopic, topic.name}, "cleanup.policy"))
+    result.is_compacted = policy->find("compact") != std::string::npos;
+  if (const auto is_copy = is_copy_of_source(session.cluster(), topic.name)) result.is_copy = *is_copy;
+  return result;
 }
 
 Result<Page<GroupRow>> group_page(Session& session, const GroupPageOptions& options) {
@@ -146,16 +154,21 @@ Result<Page<GroupRow>> group_page(Session& session, const GroupPageOptions& opti
   if (options.sort == "state")
     std::ranges::sort(rows, {},
                       [](const GroupRow& row) { return std::tie(row.group.state, row.group.name); });
-  if (options.sort == "lag" && !rows.empty()) {
+  if (options.sort.starts_with("lag") && !rows.empty()) {
     TRIBUTARY_TRY(add_lags(session, rows, 1));
-    std::ranges::sort(rows, {}, [](const GroupRow& row) {
-      return std::pair(row.activity ? row.activity->last.lag.value_or(-1) : -1,
-                       std::string_view(row.group.name));
+    std::ranges::sort(rows, {}, [by_time = options.sort == "lag_seconds"](const GroupRow& row) {
+      const LagPoint last = row.activity ? row.activity->last : LagPoint{};
+      return std::tuple(by_time ? last.lag_seconds.value_or(-1) : 0, last.lag.value_or(-1),
+                        std::string_view(row.group.name));
     });
   }
   Page<GroupRow> page = page_of(std::move(rows), options);
   if (!options.activity || page.items.empty()) return page;
   TRIBUTARY_TRY(add_lags(session, page.items, kPointsOfSparkline));
+  std::vector<ListedGroup*> shown;
+  shown.reserve(page.items.size());
+  for (GroupRow& row : page.items) shown.push_back(&row.group);
+  explain_lags(session, shown);
   return page;
 }
 
@@ -189,12 +202,15 @@ Json to_json(const GroupRow& row) {
           {"state", row.group.state},
           {"type", row.group.type},
           {"protocol_type", row.group.protocol_type},
+          {"reason", to_json(row.group.reason)},
           {"activity", row.activity ? to_json(*row.activity) : Json(nullptr)}};
 }
 
 Json to_json(const PartitionPage& page) {
   Json json = to_json(page.page);
   json["topic"] = to_json(page.topic);
+  json["is_compacted"] = or_null(page.is_compacted);
+  json["is_copy"] = or_null(page.is_copy);
   return json;
 }
 

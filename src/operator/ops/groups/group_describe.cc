@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "groups/explain_lag.h"
 #include "groups/group_lag.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/ops/group_verbs.h"
@@ -107,7 +108,8 @@ Json to_json(const DescribedGroup& described) {
                {"total_deleted_unread", or_null(described.total.deleted_unread)},
                {"members", to_json(described.group.members)},
                {"offsets", Json::array()},
-               {"epoch", or_null(described.group.epoch)}};
+               {"epoch", or_null(described.group.epoch)},
+               {"reason", to_json(described.reason)}};
   for (const GroupPartition& row : described.partitions) {
     json["offsets"].push_back(
         {{"topic", row.id.first},
@@ -142,6 +144,7 @@ Result<std::vector<DescribedGroup>> group_describe(Session& session, const Group
       groups.push_back(std::move(*described));
     }
   }
+  if (!session.report.early_end()) explain_lags(session, groups);
   return groups;
 }
 

@@ -53,24 +53,6 @@ Status read_bound(Cluster& cluster, Metadata& topics, TimestampMs which,
   return {};
 }
 
-// A fetch without the right would be a denial in the audit log.
-void keep_readable(Cluster& cluster, Metadata& topics) {
-  constexpr int32_t kRead = 1 << static_cast<int>(security::AclOperation::kRead);
-  if (topics.topics.empty()) return;
-  wire::MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  request.include_topic_authorized_operations = true;
-  auto& asked = request.topics.emplace();
-  for (const TopicInfo& topic : topics.topics) asked.emplace_back().name = topic.name;
-  std::set<std::string> readable;
-  if (const auto answer = cluster.ask<wire::MetadataResponse>(client::kAnyBroker, request)) {
-    for (const auto& topic : (*answer)->topics) {
-      if ((topic.topic_authorized_operations & kRead) != 0) readable.emplace(topic.name.value_or(""));
-    }
-  }
-  std::erase_if(topics.topics, [&](const TopicInfo& topic) { return !readable.contains(topic.name); });
-}
-
 // Returns the bytes that came; null if there was nothing to fetch, or the leader has failed.
 std::optional<size_t> fetch_first_records(Cluster& cluster, int32_t leader,
                                           const std::vector<PartitionId>& led, PartitionLags& lags) {
@@ -121,6 +103,23 @@ void skip_markers(Cluster& cluster, const Metadata& topics, PartitionLags& lags)
 }
 
 }  // namespace
+
+void keep_readable(Cluster& cluster, Metadata& topics) {
+  constexpr int32_t kRead = 1 << static_cast<int>(security::AclOperation::kRead);
+  if (topics.topics.empty()) return;
+  wire::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  request.include_topic_authorized_operations = true;
+  auto& asked = request.topics.emplace();
+  for (const TopicInfo& topic : topics.topics) asked.emplace_back().name = topic.name;
+  std::set<std::string> readable;
+  if (const auto answer = cluster.ask<wire::MetadataResponse>(client::kAnyBroker, request)) {
+    for (const auto& topic : (*answer)->topics) {
+      if ((topic.topic_authorized_operations & kRead) != 0) readable.emplace(topic.name.value_or(""));
+    }
+  }
+  std::erase_if(topics.topics, [&](const TopicInfo& topic) { return !readable.contains(topic.name); });
+}
 
 Result<GroupLagTotal> measure_lag(Cluster& cluster, GroupRows& rows) {
   TRIBUTARY_ASSIGN(Metadata topics, topics_of_rows(cluster, rows));

@@ -10,4 +10,7 @@ using GroupRows = std::map<PartitionId, GroupPartition>;
 // exist are left out of the total. In topics that this login may not read, markers count as records.
 Result<GroupLagTotal> measure_lag(Cluster& cluster, GroupRows& rows);
 
+// Leaves only the topics that this login may read. To try the others would be a denial in the audit log.
+void keep_readable(Cluster& cluster, Metadata& topics);
+
 }  // namespace tributary::ops

@@ -80,6 +80,8 @@ def groups(cluster: Cluster) -> None:
     assert api.read("groups/-", name=name)["total_lag"] == 70
     eventually("the lag is measured", lambda: (api.ask("GET groups/-/lag", name=name) or {}).get("lag") == 70)
     assert api.ask("GET groups", activity=True)["items"][0]["activity"]["lag"] == 70
+    clients = api.ask("GET topics/orders/clients")
+    assert [(one["group"], one["lag"]) for one in clients["groups"]] == [(name, 70)] and clients["producers"], clients
     api.change(f"DELETE groups/-{by_query}", api.watch("groups", "group"))
     api.refuses(404, "", "GET groups/-", name=name)
 

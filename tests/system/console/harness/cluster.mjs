@@ -127,8 +127,9 @@ class Cluster {
   }
 
   /** Starts a consumer that stays in its group. */
-  async join(group, topic, clientId) {
-    this.#stage.spawn("kcat", ["-b", this.address, "-X", `client.id=${clientId}`, "-G", group, topic]);
+  async join(group, topic, clientId, ...settings) {
+    const options = [`client.id=${clientId}`, ...settings].flatMap((setting) => ["-X", setting]);
+    this.#stage.spawn("kcat", ["-b", this.address, ...options, "-G", group, topic]);
     await becomes(async () => (await this.json("group", "describe", group))[0].state, "Stable");
   }
 

@@ -34,6 +34,7 @@ const VIEWS = [
   ["topics", "Topics", LONG],
   [`topics/${LONG}`, LONG, "Not scanned"],
   ["topics/orders/records?record=0-59", "orders", "key-58"],
+  ["topics/orders/clients", "orders", "ANONYMOUS"],
   ["topics/orders/partitions", "orders", "1 leads"],
   ["topics/orders/settings", "orders", "cleanup.policy"],
   ["topics/orders/timeline", "orders", "In the archive"],

@@ -103,6 +103,18 @@ export const tests = {
     });
   },
 
+  async "marks a mirror, and offers no way to write to it"({ cluster, source, open }) {
+    await source.createTopic("marked");
+    await createLink(cluster, source, "marks", [{ topics: ["marked"] }]);
+    await becomes(
+      async () => (await cluster.json("link", "describe", "marks")).partitions.map(({ state }) => state),
+      ["mirroring"],
+    );
+    const page = await open(cluster.url("topics/marked/partitions"));
+    await shows(page.getByRole("main"), "Read-only copy");
+    assert.equal(await page.getByRole("button", { name: "Produce" }).count(), 0);
+  },
+
   async "promotes a mirror, and fails over to one"({ cluster, source, open }) {
     const look = async () => (await cluster.json("link", "describe", "old")).partitions.map(({ state }) => state);
     // A link never mirrors a topic again that it has promoted, so each round has a new one.

@@ -40,6 +40,36 @@ export const tests = {
     await listsOffsets(page, range(0, 50));
   },
 
+  async "makes the filter from a click on a field, the key or a header"({ cluster, open }) {
+    const values = ['{"a/b":[{"x":"q\\"t"},{"id":9223372036854775807}]}', '{"a/b":[{"x":"q\\"t"},{"id":1}]}', "{}"];
+    await cluster.createTopic("clicked");
+    await cluster.produce("clicked", values, "--key", "k1", "--header", "trace=7");
+    const page = await open(cluster.url("topics/clicked/records?record=0-0"));
+    await press(chosenRecord(page), '"q\\"t"');
+    await listsOffsets(page, [1, 0]);
+    await group(chosenRecord(page), "Value").focus();
+    for (const key of ["ArrowRight", "ArrowRight", "Enter"]) await page.keyboard.press(key);
+    await listsOffsets(page, [0]);
+    await press(chosenRecord(page), "k1");
+    await press(chosenRecord(page), "7");
+    await becomes(
+      () => field(page, "Filter").inputValue(),
+      'json("/a~1b/0/x") == "q\\"t" and json("/a~1b/1/id") == 9223372036854775807 and key == "k1" and header("trace") == "7"',
+    );
+    await listsOffsets(page, [0]);
+  },
+
+  async "shows an example for a wrong filter, and takes all examples of its help"({ cluster, open, allowStatus }) {
+    allowStatus(400, /\/search/);
+    const page = await open(cluster.url("topics/orders"));
+    await search(page, { Filter: "n >" });
+    await shows(page.getByRole("alert"), "price > 100");
+    await press(page, "How to search");
+    const examples = await dialog(page).getByRole("term").allTextContents();
+    assert(examples.length > 5);
+    for (const example of examples) await cluster.records("orders", `--filter=${example}`);
+  },
+
   async "begins at an offset"({ cluster, open }) {
     const page = await open(cluster.url("topics/orders"));
     await press(page, "Options");

@@ -13,6 +13,18 @@ async function retentionOf(cluster, topic) {
 }
 
 export const tests = {
+  async "marks a compacted topic, and explains its settings"({ cluster, open }) {
+    await cluster.createTopic("table", "-c", "cleanup.policy=compact");
+    const page = await open(cluster.url("topics/table/settings?q=compression.type"));
+    await shows(page.getByRole("main"), "Compacted", "at most 0 records", "Codec of stored batches");
+    await press(page, "Edit compression.type");
+    await field(dialog(page), "compression.type").selectOption("zstd");
+    await preview(page, "zstd");
+    await press(page, "Cancel");
+    await page.goto(cluster.url("groups"));
+    await cluster.tool("topic", "delete", "table");
+  },
+
   async "creates a topic"({ cluster, open }) {
     const page = await open(cluster.url("topics"));
     await press(page, "Create topic");

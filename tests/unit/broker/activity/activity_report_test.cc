@@ -79,6 +79,38 @@ TEST_P(ActivityReports, Lag_IsMeasuredWhenSomebodyAsks) {
   EXPECT_EQ(rows[0][2], 7);
 }
 
+TEST_P(ActivityReports, Writers_AreThoseOfTheTopic) {
+  RunningBroker broker(with());
+  Client client = broker.client();
+  const Topic topic = create_topic(client, "t", 8);
+  create_topic(client, "other");
+  for (int32_t partition = 0; partition < 8; ++partition) produce(client, topic, {.records = 5}, partition);
+  const auto rows = ask(client, R"({"ask":"writers","topic":"t"})")["items"];
+  ASSERT_EQ(rows.size(), 1U);
+  EXPECT_EQ(rows[0][1], "User:ANONYMOUS");
+  EXPECT_EQ(rows[0][2], "127.0.0.1");
+  EXPECT_TRUE(ask(client, R"({"ask":"writers","topic":"other"})")["items"].empty());
+  EXPECT_TRUE(ask(client, R"({"ask":"writers","topic":"none"})")["items"].empty());
+}
+
+TEST_P(ActivityReports, ReadersAndProgress_TellWhereAGroupStands) {
+  RunningBroker broker(with({"offsets.topic.num.partitions=1", "group.lag.interval.ms=50"}));
+  Client client = broker.client();
+  const Topic topic = create_topic(client, "t");
+  produce(client, topic, {.records = 10});
+  ASSERT_TRUE(eventually([&] { return find_coordinator(client, "g") == ErrorCode::kNone; }));
+  ASSERT_TRUE(eventually([&] { return commit(client, {"g"}, topic, 0, 3) == ErrorCode::kNone; }));
+  nlohmann::json rows;
+  ASSERT_TRUE(
+      eventually([&] { return !(rows = ask(client, R"({"ask":"readers","topic":"t"})")["items"]).empty(); }));
+  EXPECT_EQ(rows[0][0], "g");
+  EXPECT_EQ(rows[0][1], 7);
+  const auto progress = ask(client, R"({"ask":"progress","groups":["x","g"]})")["items"].at(0);
+  EXPECT_EQ(progress["place"], 1);
+  EXPECT_EQ(progress["standstill"]["topic"], "t");
+  EXPECT_EQ(progress["standstill"]["next"], 3);
+}
+
 TEST_P(ActivityReports, BadQuestion_GetsAFaultOrNoRows) {
   RunningBroker broker(with());
   Client client = broker.client();

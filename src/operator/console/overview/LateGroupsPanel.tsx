@@ -1,0 +1,41 @@
+import { withQuery } from "../api/client";
+import { Page } from "../api/cluster";
+import { useResource } from "../api/resource";
+import { GroupRow } from "../api/schema";
+import { href } from "../app/route";
+import { isFine, ReasonCell } from "../groups/reason";
+import { integer, seconds } from "../text/format";
+import { Panel } from "../ui/Panel";
+import { Column, Table } from "../ui/Table";
+import { NameLink } from "../ui/View";
+
+const WORST_FIRST = { sort: "lag_seconds", descending: true };
+
+const COLUMNS: Column<GroupRow>[] = [
+  { title: "Group", cell: ({ group }) => <NameLink to={href(["groups", group])}>{group}</NameLink> },
+  { title: "Lag in records", look: "number", cell: ({ activity }) => integer(activity?.lag) },
+  { title: "Lag in time", look: "number", cell: ({ activity }) => seconds(activity?.lag_seconds) },
+  { title: "Progress", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
+];
+
+/** The groups with the oldest unread records. It is left out while all keep up. */
+export function LateGroupsPanel() {
+  const groups = useResource<Page<GroupRow>>(
+    withQuery("v1/groups", { ...WORST_FIRST, limit: 5, activity: true }),
+    10_000,
+  );
+  const late = groups.data?.items.filter(
+    ({ activity, reason }) => activity?.lag !== 0 && activity && reason && !isFine(reason),
+  );
+  if (!late?.length) return null;
+  return (
+    <Panel
+      title="Groups that are behind"
+      of={groups}
+      showsFailures
+      tools={<a href={href(["groups"], WORST_FIRST)}>All groups</a>}
+    >
+      {() => <Table label="Groups that are behind" columns={COLUMNS} rows={late} rowKey={({ group }) => group} />}
+    </Panel>
+  );
+}

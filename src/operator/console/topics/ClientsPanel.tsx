@@ -1,0 +1,110 @@
+import { pathOf } from "../api/client";
+import { useResource } from "../api/resource";
+import { TopicClients, TopicConsumer, TopicProducer } from "../api/schema";
+import { href } from "../app/route";
+import { GroupState } from "../groups/group";
+import { ReasonCell } from "../groups/reason";
+import { bytesPerSecond, integer, milliseconds, perSecond, seconds, UNKNOWN } from "../text/format";
+import { LocalTable, SearchBox, useListing } from "../ui/lists";
+import { Panel } from "../ui/Panel";
+import { Column } from "../ui/Table";
+import { NameLink } from "../ui/View";
+
+const GROUPS: Column<TopicConsumer>[] = [
+  {
+    title: "Group",
+    sort: "name",
+    by: ({ group }) => group,
+    cell: ({ group }) => <NameLink to={href(["groups", group])}>{group}</NameLink>,
+  },
+  { title: "State", cell: ({ state }) => <GroupState state={state} /> },
+  { title: "Lag in records", look: "number", sort: "lag", by: ({ lag }) => lag, cell: ({ lag }) => integer(lag) },
+  {
+    title: "Lag in time",
+    look: "number minor",
+    sort: "time",
+    by: (one) => one.lag_seconds,
+    cell: (one) => seconds(one.lag_seconds),
+  },
+  { title: "Progress of the group", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
+];
+
+const PRODUCERS: Column<TopicProducer>[] = [
+  {
+    title: "Client",
+    look: "prose",
+    sort: "client",
+    by: (one) => one.client_id,
+    cell: (one) => one.client_id || UNKNOWN,
+  },
+  { title: "User", sort: "user", by: (one) => one.principal, cell: (one) => one.principal.replace(/^User:/, "") },
+  { title: "Address", look: "mono", sort: "host", by: ({ host }) => host, cell: ({ host }) => host },
+  {
+    title: "Records",
+    look: "number",
+    sort: "records",
+    by: (one) => one.records_in,
+    cell: (one) => perSecond(one.records_in),
+  },
+  {
+    title: "Bytes",
+    look: "number",
+    sort: "bytes",
+    by: (one) => one.bytes_in,
+    cell: (one) => bytesPerSecond(one.bytes_in),
+  },
+  {
+    title: "Last batch",
+    look: "number",
+    sort: "idle",
+    by: ({ idle_ms }) => idle_ms,
+    cell: ({ idle_ms }) => (idle_ms < 2000 ? "just now" : `${milliseconds(idle_ms - (idle_ms % 1000))} ago`),
+  },
+];
+
+export function ClientsPanel({ topic }: { topic: string }) {
+  const clients = useResource<TopicClients>(pathOf("topics", topic, "/clients"), 3000);
+  const [readers, writers] = [useListing("groups-"), useListing("producers-")];
+  const isWhole = !clients.failures?.length;
+  return (
+    <>
+      <Panel title="Consumer groups" detail="With their lag in this topic" of={clients}>
+        {({ groups }) => (
+          <LocalTable
+            label="Consumer groups"
+            listing={readers}
+            rows={groups}
+            rowKey={({ group }) => group}
+            columns={GROUPS}
+            empty={
+              <p className="nothing">No group is known to read this topic. Consumers without a group are not listed.</p>
+            }
+          />
+        )}
+      </Panel>
+      <Panel
+        title="Producers"
+        detail="Of the last 15 minutes"
+        of={clients}
+        showsFailures
+        tools={<SearchBox label="Search producers" listing={writers} />}
+      >
+        {({ producers }) => (
+          <LocalTable
+            label="Producers"
+            listing={writers}
+            rows={producers}
+            columns={PRODUCERS}
+            textOf={({ client_id, principal, host }) => `${client_id} ${principal} ${host}`}
+            empty={
+              <p className="nothing">
+                {isWhole ? "No client has written to this topic lately." : "The producers are not known."} Links,
+                replays and restores are on the <a href={href(["map"])}>map</a>.
+              </p>
+            }
+          />
+        )}
+      </Panel>
+    </>
+  );
+}
