@@ -1,6 +1,6 @@
 // Puts the reports of several brokers together. Pure.
 #pragma once
-#include "activity/activity_reports.h"
+#include "common/activity_reports.h"
 #include "tributary/ops/activity.h"
 
 namespace tributary::ops {

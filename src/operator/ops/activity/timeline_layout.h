@@ -2,7 +2,7 @@
 #pragma once
 #include <map>
 
-#include "activity/activity_reports.h"
+#include "common/activity_reports.h"
 #include "tributary/archive/segment_object.h"
 #include "tributary/ops/timeline.h"
 

@@ -1,6 +1,6 @@
 #include "groups/explain_lag.h"
 
-#include "activity/activity_reports.h"
+#include "common/activity_reports.h"
 #include "groups/group_lag.h"
 #include "groups/judge_lag.h"
 #include "transactions/transactions.h"

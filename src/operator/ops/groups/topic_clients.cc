@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "activity/activity_reports.h"
+#include "common/activity_reports.h"
 #include "groups/explain_lag.h"
 
 namespace tributary::ops {

@@ -1,4 +1,4 @@
-#include "activity/activity_reports.h"
+#include "common/activity_reports.h"
 #include "tributary/ops/activity.h"
 #include "tributary/ops/topic_verbs.h"
 #include "tributary/ops/topics.h"

@@ -1,4 +1,4 @@
-#include "activity/activity_reports.h"
+#include "common/activity_reports.h"
 
 #include <fmt/format.h>
 
