@@ -204,7 +204,8 @@ class ConditionWriter {
     if (test == "=" || test == "===") test = "==";
     if (test == "<>" || test == "!==") test = "!=";
     const auto with = [&](std::string_view right) { return fmt::format("{} {} {}", left, test, right); };
-    if (test == "exists" || at_ >= parts_.size()) return fmt::format("{} {}", left, test);
+    if (test == "exists" || at_ >= parts_.size() || is_comparator(parts_[at_]))
+      return fmt::format("{} {}", left, test);
     if (test == "in") return with(take_list(left));
     if (test == "contains")
       return fmt::format("{} =~ {}", left,

@@ -62,7 +62,7 @@ export const tests = {
   async "shows an example for a wrong filter, and takes all examples of its help"({ cluster, open, allowStatus }) {
     allowStatus(400, /\/search/);
     const page = await open(cluster.url("topics/orders"));
-    await search(page, { Filter: "n >" });
+    await search(page, { Filter: "n > > 1" });
     await shows(page.getByRole("alert"), "price > 100");
     await press(page, "How to search");
     const examples = await dialog(page).getByRole("term").allTextContents();
