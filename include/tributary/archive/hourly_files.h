@@ -3,8 +3,9 @@
 // records are left out. The same records always give the same names and bytes.
 //
 // A row has the fields topic, partition, offset, timestamp, key, value and headers. With a schema for the
-// values, `value` is the record that the JSON says. If a value does not fit the schema, `value` is null and
-// another field, `unparsed`, has the bytes.
+// values, `value` is the record that the JSON says, or that a registered schema decodes
+// (archive/hourly_columns.h). If a value does not fit the schema, `value` is null and another field,
+// `unparsed`, has the bytes.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -23,14 +24,21 @@
 #include "tributary/formats/value_schema.h"
 #include "tributary/storage/log.h"
 
+namespace tributary::schema {
+class Catalog;
+}
+
 namespace tributary::archive {
+
+class RegisteredColumns;
 
 struct HourlyOptions {
   formats::FileFormat format = formats::FileFormat::kAvro;
   HourlyLayout layout = HourlyLayout::kCamus;
   TimeZone zone;
   formats::AvroCodec codec = formats::AvroCodec::kSnappy;
-  std::optional<formats::ValueSchema> values;  // null: the values are written as bytes
+  std::optional<formats::ValueSchema> values;  // of JSON values
+  schema::Catalog* catalog = nullptr;          // counts without `values`; null: the values are bytes
   size_t memory_limit = size_t{256} << 20;     // of all files together
   size_t batch_limit = size_t{512} << 20;      // of a batch when it is decompressed
 };
@@ -62,8 +70,9 @@ struct HourlyFiles {
 
 // Returns kCorruption, kTooLarge or kUnsupported with the offset if a batch cannot be decoded, and
 // kUnsupported with the field if Parquet cannot have the values' schema: a record that contains itself or has
-// no fields.
-Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options);
+// no fields. The schema of `registered` takes the place of options.values.
+Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options,
+                                      RegisteredColumns* registered = nullptr);
 // Returns the error that make_hourly_files() would return for the schema in the options.
 Status check_schema(const HourlyOptions& options);
 

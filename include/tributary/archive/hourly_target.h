@@ -18,7 +18,7 @@ struct HourlyTarget {
   HourlyOptions options = {};                // without a schema
   TimestampMs grace_ms = 0;                  // files are written so long after the end of their hour
 
-  // Returns the schema of a topic's values, or null if they are written as bytes.
+  // Returns the schema of a topic's JSON values, or null if it has none.
   std::function<Result<std::optional<formats::ValueSchema>>(const std::string& topic)> schema_of =
       [](const std::string&) { return std::nullopt; };
   // Is told of files that have been written.

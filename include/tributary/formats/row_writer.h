@@ -1,5 +1,6 @@
 // Turns Kafka's records into the rows of hourly files, in Avro's binary encoding. One thread.
 #pragma once
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,7 +20,12 @@ std::string row_schema(const ValueSchema* values);
 
 class RowWriter {
  public:
-  RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values);
+  // Appends the value of a record in the values' schema. If it does not fit, it appends nothing and returns
+  // false.
+  using Encode = std::function<bool(const wire::RecordView&, std::vector<uint8_t>&)>;
+
+  // Without `encode`, values with a schema are JSON.
+  RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values, Encode encode = {});
 
   // Appends one row to `out`.
   void write(const wire::BatchView& batch, const wire::RecordView& record, std::vector<uint8_t>& out);
@@ -28,6 +34,7 @@ class RowWriter {
  private:
   const ValueSchema* values_;
   JsonEncoder encoder_;
+  Encode encode_;
   std::vector<uint8_t> place_;  // topic and partition, which all rows begin with
   uint64_t unparsed_ = 0;
 };

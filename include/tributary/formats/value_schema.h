@@ -48,6 +48,7 @@ struct ValueSchema {
     int32_t size = 0;       // of a fixed, in bytes
     int32_t precision = 0;  // of a decimal
     int32_t scale = 0;      // digits behind the point, of a decimal or of the seconds of a time
+    std::string name = {};  // of a record, an enum or a fixed, with its namespace
   };
 
   // Reads the bytes of a file that somebody has saved (base/text_input.h). Returns kInvalidArgument with the
@@ -60,5 +61,11 @@ struct ValueSchema {
   std::vector<Type> types;
   uint32_t root = 0;  // the record that each value is
 };
+
+// In the order of ValueSchema::Kind.
+inline constexpr std::string_view kKindNames[] = {"null",   "boolean", "int",    "long",  "float",
+                                                  "double", "bytes",   "string", "fixed", "record",
+                                                  "enum",   "array",   "map",    "union"};
+inline std::string_view name_of(ValueSchema::Kind kind) { return kKindNames[static_cast<size_t>(kind)]; }
 
 }  // namespace tributary::formats

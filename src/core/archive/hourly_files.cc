@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "tributary/archive/hourly_columns.h"
 #include "tributary/formats/row_format.h"
 #include "tributary/formats/row_writer.h"
 #include "tributary/wire/record_batch.h"
@@ -45,12 +46,12 @@ class AbortedBatches {
 // All files of a piece while they are written.
 class HourlySplit {
  public:
-  HourlySplit(const LogPiece& piece, const HourlyOptions& options, RowFormat& format)
+  HourlySplit(const LogPiece& piece, const HourlyOptions& options, RowFormat& format, formats::RowWriter rows)
       : piece_(piece),
         options_(options),
         format_(format),
         aborted_(piece.aborted),
-        rows_(piece.topic, piece.partition, options.values ? &*options.values : nullptr),
+        rows_(std::move(rows)),
         next_(piece.first) {}
 
   bool is_full() const { return size_ >= options_.memory_limit; }
@@ -130,15 +131,20 @@ class HourlySplit {
   Offset next_;
 };
 
-Result<std::unique_ptr<RowFormat>> format_of(const HourlyOptions& options) {
-  return RowFormat::make(options.format, options.codec, options.values ? &*options.values : nullptr);
+const formats::ValueSchema* values_of(const HourlyOptions& options) {
+  return options.values ? &*options.values : nullptr;
 }
 
 }  // namespace
 
-Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options) {
-  TRIBUTARY_ASSIGN(const std::unique_ptr<RowFormat> format, format_of(options));
-  HourlySplit split(piece, options, *format);
+Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options,
+                                      RegisteredColumns* registered) {
+  const formats::ValueSchema* values = registered ? registered->schema() : values_of(options);
+  formats::RowWriter::Encode encode;
+  if (registered) encode = std::bind_front(&RegisteredColumns::encode, registered);
+  TRIBUTARY_ASSIGN(const std::unique_ptr<RowFormat> format,
+                   RowFormat::make(options.format, options.codec, values));
+  HourlySplit split(piece, options, *format, {piece.topic, piece.partition, values, std::move(encode)});
   for (ByteView rest = piece.batches; !rest.empty() && !split.is_full();) {
     const auto batch = wire::BatchView::parse(rest);
     const Status added = batch ? split.add(*batch) : tl::unexpected<Error>(batch.error());
@@ -152,7 +158,7 @@ Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions
 }
 
 Status check_schema(const HourlyOptions& options) {
-  TRIBUTARY_TRY(format_of(options));
+  TRIBUTARY_TRY(RowFormat::make(options.format, options.codec, values_of(options)));
   return {};
 }
 

@@ -6,6 +6,7 @@
 
 #include "same_records.h"
 #include "tributary/archive/gaps.h"
+#include "tributary/archive/hourly_columns.h"
 #include "tributary/base/assert.h"
 #include "tributary/wire/record_batch.h"
 
@@ -218,9 +219,16 @@ Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& de
   TRIBUTARY_ASSIGN(const SegmentContent content, read_group(target_.store, address_, timeline, decision));
   LogPiece piece{address_.topic,  address_.partition, decision.from,     content.batches,
                  content.aborted, address_.topic_id,  decision.repeated, decision.until};
+  RegisteredColumns registered;
+  const bool uses_registry = options_.catalog != nullptr && !options_.values && !piece.batches.empty();
+  if (uses_registry) {
+    TRIBUTARY_TRY(registered.find(address_.topic, piece.batches, options_));
+    TRIBUTARY_TRY(registered.recall(target_.store, address_, options_));
+  }
   std::set<Hour> hours;
   while (!piece.batches.empty()) {
-    TRIBUTARY_ASSIGN(const HourlyFiles made, make_hourly_files(piece, options_));
+    TRIBUTARY_ASSIGN(const HourlyFiles made,
+                     make_hourly_files(piece, options_, uses_registry ? &registered : nullptr));
     for (const HourlyFiles::File& file : made.files) {
       TRIBUTARY_TRY(target_.files.put(target_.folder + file.name, file.content));
       hours.insert(file.hour);
@@ -229,6 +237,7 @@ Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& de
     piece.first = made.next;
     piece.batches = batches_from(piece.batches, made.next);
   }
+  TRIBUTARY_TRY(registered.note(target_.store, address_));
   TRIBUTARY_TRY(hours_.note(hours, now_));
   return set_done(target_.store, address_, decision);
 }

@@ -1,5 +1,8 @@
 #include "logical_types.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <cmath>
 
 #include "tributary/formats/logical_values.h"
@@ -70,6 +73,15 @@ bool set_logical_type(std::string_view name, int32_t precision, int32_t scale, V
     return true;
   }
   return !is_known;
+}
+
+std::string logical_attributes(const ValueSchema::Type& type) {
+  if (type.logical == ValueSchema::Logical::kDecimal)
+    return fmt::format(R"(,"logicalType":"decimal","precision":{},"scale":{})", type.precision, type.scale);
+  const auto found = std::ranges::find_if(logical_types(), [&](const LogicalType& known) {
+    return known.logical == type.logical && known.scale == type.scale;
+  });
+  return fmt::format(R"(,"logicalType":"{}")", found->name);
 }
 
 void take_logical_type(nlohmann::ordered_json& schema, ValueSchema::Type& type) {

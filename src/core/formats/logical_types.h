@@ -9,6 +9,9 @@ namespace tributary::formats {
 // invalid is also removed from the schema, because some readers refuse the whole file for it.
 void take_logical_type(nlohmann::ordered_json& schema, ValueSchema::Type& type);
 
+// Returns the attributes of the logical type that `type` has, each behind a comma.
+std::string logical_attributes(const ValueSchema::Type& type);
+
 // Returns the attribute if it is a whole number from 0 to 2^31-1, and otherwise -1.
 int32_t count_in(const nlohmann::ordered_json& schema, const char* attribute);
 

@@ -48,7 +48,8 @@ std::string row_schema(const ValueSchema* values) {
       kRowName, values ? values->text : R"("bytes")", kHeaderName, values ? kUnparsed : "");
 }
 
-RowWriter::RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values) : values_(values) {
+RowWriter::RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values, Encode encode)
+    : values_(values), encode_(std::move(encode)) {
   put_bytes(place_, as_bytes(topic));
   put_long(place_, partition);
 }
@@ -64,7 +65,8 @@ void RowWriter::write(const wire::BatchView& batch, const wire::RecordView& reco
     return put_headers(out, record);
   }
   put_long(out, record.value ? 1 : 0);
-  const bool fits = !record.value || encoder_.encode(*record.value, *values_, out);
+  const bool fits =
+      !record.value || (encode_ ? encode_(record, out) : encoder_.encode(*record.value, *values_, out));
   if (!fits) out.back() = 0;  // null after all
   put_headers(out, record);
   put_nullable_bytes(out, fits ? std::nullopt : record.value);

@@ -22,14 +22,9 @@ using Use = ValueSchema::Use;
 constexpr int32_t kLargestFixed = 1 << 20;
 constexpr size_t kDeepestSchema = 400;  // levels of JSON
 
-constexpr std::pair<std::string_view, Kind> kPrimitiveTypes[] = {
-    {"null", Kind::kNull},   {"boolean", Kind::kBoolean}, {"int", Kind::kInt},     {"long", Kind::kLong},
-    {"float", Kind::kFloat}, {"double", Kind::kDouble},   {"bytes", Kind::kBytes}, {"string", Kind::kString},
-};
-
 std::optional<Kind> primitive_of(std::string_view name) {
-  const auto* found = std::ranges::find(kPrimitiveTypes, name, &std::pair<std::string_view, Kind>::first);
-  return found == std::end(kPrimitiveTypes) ? std::nullopt : std::optional(found->second);
+  const auto kind = static_cast<Kind>(std::ranges::find(kKindNames, name) - kKindNames);
+  return kind <= Kind::kString ? std::optional(kind) : std::nullopt;
 }
 
 tl::unexpected<Error> refuse(std::string reason) { return fail(Errc::kInvalidArgument, std::move(reason)); }
@@ -149,6 +144,7 @@ class SchemaReader {
                                                  ? read_record(json)
                                                  : (kind == "enum" ? read_enum(json) : read_fixed(json)));
     take_logical_type(json, type);
+    type.name = name;
     schema_.types[index] = std::move(type);
     space_ = outer_space;
     return index;

@@ -11,12 +11,7 @@ namespace tributary::schema::avro {
 
 using Kind = formats::ValueSchema::Kind;
 using Logical = formats::ValueSchema::Logical;
-
-// In the order of Kind.
-inline constexpr std::string_view kKindNames[] = {"null",   "boolean", "int",    "long",  "float",
-                                                  "double", "bytes",   "string", "fixed", "record",
-                                                  "enum",   "array",   "map",    "union"};
-inline std::string_view name_of(Kind kind) { return kKindNames[static_cast<size_t>(kind)]; }
+using formats::kKindNames;
 
 // A decimal with more digits counts as its underlying type, because no reader of JSON takes it for a number.
 inline constexpr int32_t kMostDecimalDigits = 300;

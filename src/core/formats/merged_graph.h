@@ -1,0 +1,52 @@
+// The inside of MergedColumns. A merge only appends and widens, so the moves of earlier sources stay valid.
+#pragma once
+#include <map>
+
+#include "tributary/formats/merged_columns.h"
+
+namespace tributary::formats {
+
+struct MergedGraph {
+  // The place of a value: a field, or the items of an array or a map.
+  struct Slot {
+    std::string name;               // of a field
+    std::vector<size_t> columns{};  // the branches of its union, without null, which is the first
+    bool is_nullable = false;
+
+    bool is_union() const { return columns.size() + (is_nullable ? 1 : 0) > 1; }
+  };
+  struct Column {
+    ValueSchema::Type type;                  // without fields and items
+    std::vector<size_t> slots{};             // these stand for them
+    std::map<std::string, size_t> places{};  // of the fields or symbols
+  };
+
+  // How a source's value gets into a slot. It has a way for each branch of the source's union.
+  struct Route {
+    struct Way {
+      std::optional<size_t> branch;  // among the slot's columns; null for null
+      size_t move = 0;
+    };
+    size_t slot = 0;
+    bool is_union = false;
+    std::vector<Way> ways{};
+  };
+  // How a source's type becomes a column.
+  struct Move {
+    const ValueSchema::Type* from = nullptr;
+    size_t column = 0;
+    std::vector<size_t> places{};  // of its fields or symbols in the column
+    std::vector<Route> routes{};   // of its fields or items
+    bool is_in_order = true;       // the places grow
+  };
+  struct Source {
+    std::shared_ptr<const ValueSchema> schema;
+    std::vector<Move> moves;  // the first is that of the root
+  };
+
+  std::vector<Slot> slots;
+  std::vector<Column> columns;  // the first is the root
+  std::vector<std::shared_ptr<const Source>> sources;
+};
+
+}  // namespace tributary::formats

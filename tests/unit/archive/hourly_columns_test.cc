@@ -1,0 +1,137 @@
+// Hourly files of values that name registered schemas.
+#include "hourly_test.h"
+#include "unit/formats/parquet_reader.h"
+#include "unit/schema/avro_samples.h"
+#include "unit/schema/listed_catalog.h"
+
+namespace tributary::archive {
+namespace {
+
+using schema::avro_samples::in_json;
+using schema::avro_samples::record_of;
+
+class HourlyColumns : public test::HourlyTest {
+ protected:
+  using Values = std::vector<std::optional<std::string>>;
+
+  HourlyColumns() {
+    target_.options.format = formats::FileFormat::kParquet;
+    target_.options.catalog = &catalog_;
+    target_.on_files = [this](const HourlyFiles& made) { made_ = made; };
+  }
+
+  void add(int32_t id, const std::string& fields) {
+    catalog_.add(id, schema::Type::kAvro, in_json(record_of("shop.Bid", fields)));
+  }
+  std::string value(int32_t id, const std::string& json) { return catalog_.value(id, in_json(json)); }
+
+  Status write_values(const Values& values) {
+    wire::BatchBuilder builder({.base_offset = next_, .leader_epoch = LeaderEpoch{0}});
+    for (const auto& one : values)
+      builder.append(0, std::nullopt, one ? std::optional(as_bytes(*one)) : std::nullopt);
+    upload(topic_.partition(0), {next_, next_ + std::ssize(values)}, builder.build());
+    next_ += std::ssize(values);
+    return write(topic_, kLate);
+  }
+
+  // Returns what the file has in the column `value`.
+  std::vector<std::string> written(const Values& values) {
+    const Status status = write_values(values);
+    EXPECT_TRUE(status) << status.error().message;
+    std::vector<std::string> found;
+    for (const std::string& row : formats::test::ParquetContent(made_.files.at(0).content).rows) {
+      const size_t begin = row.find(R"("value":)") + 8;
+      found.push_back(row.substr(begin, row.find(R"(,"headers":)") - begin));
+      std::ranges::replace(found.back(), '"', '\'');
+    }
+    return found;
+  }
+
+  static constexpr TimestampMs kLate = 100'000'000;
+  schema::ListedCatalog catalog_;
+  HourlyTopic topic_ = create();
+  Offset next_ = 0;
+  HourlyFiles made_;
+};
+
+TEST_F(HourlyColumns, VersionsShareAFileAndLoseNoField) {
+  add(1,
+      "{'name':'n','type':'int'},{'name':'old','type':'string'},{'name':'e','type':{'type':'enum','name':'E',"
+      "'symbols':['a']}}");
+  add(2,
+      "{'name':'e','type':{'type':'enum','name':'E','symbols':['b','a']}},{'name':'new','type':{'type':'"
+      "array','items':'int'}},"
+      "{'name':'n','type':['long','null']}");
+  EXPECT_THAT(written({value(2, "{'e':'b','new':[1,2],'n':5000000000}"),
+                       value(1, "{'n':1,'old':'x','e':'a'}"), std::nullopt}),
+              testing::ElementsAre("{'n':5000000000,'old':null,'e':'b','new':[1,2]}",
+                                   "{'n':1,'old':'x','e':'a','new':null}", "null"));
+  EXPECT_EQ(made_.unparsed, 0);
+  EXPECT_THAT(catalog_.asked, testing::ElementsAre("t-value", "t-value"));
+}
+
+TEST_F(HourlyColumns, AFieldWithTwoTypesIsAUnion) {
+  add(1, "{'name':'n','type':'int'}");
+  add(2, "{'name':'n','type':['string','int']}");
+  EXPECT_THAT(
+      written({value(1, "{'n':1}"), value(2, "{'n':'x'}")}),
+      testing::ElementsAre("{'n':{'member0':1,'member1':null}}", "{'n':{'member0':null,'member1':'x'}}"));
+}
+
+TEST_F(HourlyColumns, WhatDoesNotFitIsUnparsed) {
+  const auto fields = [](const std::string& unit) {
+    return "{'name':'t','type':{'type':'long','logicalType':'timestamp-" + unit +
+           "'}},{'name':'d','type':{'type':'bytes','logicalType':'decimal','precision':2}},{'name':'s','type'"
+           ":'string'}";
+  };
+  add(1, fields("millis"));
+  add(2, fields("micros"));
+  const std::string json = "{'t':1,'d':-99,'s':'x'}", good = value(1, json);
+  const auto changed = [&](size_t place, int byte) {
+    return std::string(good).replace(place, 1, 1, static_cast<char>(byte));
+  };
+  const auto rows =
+      written({good, value(2, json), changed(4, 9), changed(7, -100), changed(9, 0xff), good + "x", "{}"});
+  EXPECT_NE(rows[0], "null");
+  EXPECT_EQ(std::ranges::count(rows, "null"), 6);
+  EXPECT_EQ(made_.unparsed, 6);
+}
+
+TEST_F(HourlyColumns, ValuesStayBytesUntilOneIsDecodedAndThenNeverAgain) {
+  add(1, "{'name':'n','type':'int'}");
+  EXPECT_EQ(written({"text", value(1, "{'n':1}") + "more"})[0], "'text'");
+  EXPECT_THAT(written({value(1, "{'n':1}")}), testing::ElementsAre("{'n':1}"));
+  EXPECT_THAT(written({"text"}), testing::ElementsAre("null"));
+  EXPECT_EQ(made_.unparsed, 1);
+}
+
+TEST_F(HourlyColumns, FilesWaitWhileTheCatalogCannotTell) {
+  add(1, "{'name':'n','type':'int'}");
+  catalog_.outage = "_schemas has no leader";
+  EXPECT_EQ(write_values({value(1, "{'n':1}")}).error().message,
+            "they wait for the schema 1: _schemas has no leader");
+  EXPECT_TRUE(made_.files.empty());
+  catalog_.outage.clear();
+  ASSERT_TRUE(write(topic_, kLate));
+  const HourlyFiles first = made_;
+  // A new version does not change files that are written again.
+  add(2, "{'name':'other','type':'int'}");
+  remove_keys_with(".done");
+  made_ = {};
+  ASSERT_TRUE(write(topic_, kLate));
+  EXPECT_EQ(made_.files.at(0).name, first.files.at(0).name);
+  EXPECT_EQ(made_.files.at(0).content, first.files.at(0).content);
+}
+
+TEST_F(HourlyColumns, ARecordThatContainsItselfIsTypedOnlyInAvro) {
+  add(1, "{'name':'next','type':['null','Bid']}");
+  const std::string chain = value(1, "{'next':{'next':null}}");
+  EXPECT_NE(written({chain})[0], "null");
+  target_.options.format = formats::FileFormat::kAvro;
+  ASSERT_TRUE(write_values({chain}));
+  EXPECT_THAT(std::string(as_text(made_.files.at(0).content)), testing::HasSubstr(R"("name":"next")"));
+  EXPECT_EQ(made_.unparsed, 0);
+}
+
+}  // namespace
+}  // namespace tributary::archive
