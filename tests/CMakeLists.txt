@@ -50,7 +50,7 @@ add_test(NAME marathon COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/depl
 
 add_test(NAME ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ci/check.py)
 
-foreach(part sim bench fuzz interop/stores system/platform)
+foreach(part sim bench fuzz interop/avro interop/stores system/platform)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

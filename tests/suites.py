@@ -203,6 +203,7 @@ SUITES = [
     store(9, "azurite", "azurite", "azure"),
     store(9, "fake-gcs", "fake-gcs", "gcs"),
     script(9, "interop/stores/avro-java", 300, needs="java", paths=rooms("core/formats")),
+    script(9, "interop/avro/avro-oracle", 400, needs="java", paths="src/core/schema/avro/ tests/interop/avro/"),
     script(9, "interop/stores/parquet", 500, needs="foreign", paths=rooms("core/formats")),
     script(9, "interop/stores/hdfs", 700, needs="java store", paths=rooms("stores/hdfs") + " tests/interop/stores/hadoop.py"),
 

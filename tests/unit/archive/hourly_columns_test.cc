@@ -78,6 +78,15 @@ TEST_F(HourlyColumns, AFieldWithTwoTypesIsAUnion) {
       testing::ElementsAre("{'n':{'member0':1,'member1':null}}", "{'n':{'member0':null,'member1':'x'}}"));
 }
 
+TEST_F(HourlyColumns, ProtobufAndJsonSchemaGiveColumnsToo) {
+  catalog_.add(1, schema::Type::kProtobuf,
+               R"(syntax = "proto3"; message A { int64 n = 1; } message B { string s = 1; })");
+  catalog_.add(2, schema::Type::kJson, in_json("{'type':'object','properties':{'n':{'type':'integer'}}}"));
+  const std::string second_message("\0\0\0\0\1\2\2\x0a\1x", 10);
+  EXPECT_THAT(written({value(1, "{'n':1}"), second_message, value(2, "{'n':3}")}),
+              testing::ElementsAre("{'n':1,'s':null}", "{'n':null,'s':'x'}", "{'n':3,'s':null}"));
+}
+
 TEST_F(HourlyColumns, WhatDoesNotFitIsUnparsed) {
   const auto fields = [](const std::string& unit) {
     return "{'name':'t','type':{'type':'long','logicalType':'timestamp-" + unit +

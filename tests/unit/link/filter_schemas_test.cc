@@ -41,6 +41,18 @@ TEST_F(FilterWithSchemas, ReadsFieldsOfAvro) {
   EXPECT_EQ(catalog_.asked, std::vector<std::string>{"bids-value"});
 }
 
+TEST_F(FilterWithSchemas, ReadsFieldsOfProtobufAndJsonSchema) {
+  catalog_.add(3, schema::Type::kProtobuf,
+               R"(syntax = "proto3"; message Bid { string event = 1; int64 n = 2; })");
+  catalog_.add(4, schema::Type::kJson, R"({"type":"object"})");
+  for (const int32_t id : {3, 4}) {
+    const auto batch = batch_of({catalog_.value(id, R"({"event":"win","n":7})")});
+    EXPECT_EQ(verdict(R"(json("/event") == "win" and contains("event") and json("/n") > 6)", batch),
+              Verdict::kKeep);
+    EXPECT_EQ(verdict(R"(json("/event") == "bid")", batch), Verdict::kDrop);
+  }
+}
+
 TEST_F(FilterWithSchemas, TakesTheIdFromAHeader) {
   const std::string id = win().substr(0, 5);
   EXPECT_EQ(verdict(R"(json("/event") == "win")",

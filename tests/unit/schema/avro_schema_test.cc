@@ -52,8 +52,14 @@ TEST(AvroSchema, ARefusalNamesThePlaceAndTheRule) {
       {record_of("int", ""), "the name of a primitive type"},
       {record_of("A", "{'name':'a','type':['null','int'],'default':'x'}"),
        "the default of the field 'a' of 'A' is \"x\", which does not fit its type [null, int]"},
-      {record_of("A", "{'name':'a','type':'A','default':{}}"), "more than 200 levels"},
+      {record_of("A", "{'name':'a','type':'A','default':{}}"), "a record within which the field is defined"},
+      {"[" + record_of("A", "{'name':'b','type':'B','default':{}}") + "," +
+           record_of("B", "{'name':'b','type':'B','default':{}}") + "]",
+       "more than 200 levels"},
       {"{'type':'enum','name':'E','symbols':['A'],'default':'B'}", "'B' is not a symbol"},
+      {"[" + record_of("A", "{'name':'x','type':'n.X'}") + "," +
+           record_of("n.X", "{'name':'a','type':['null','A']}") + "]",
+       "when each type is defined where it is first used"},
       {"{'type':'fixed','name':'F','size':-1}", "the 'size' of a fixed"},
       {std::string(10'000, '['), "more than 200 levels"},
   };

@@ -23,6 +23,15 @@ class DefaultCheck {
 
   bool gave_up() const { return steps_left_ < 0; }
 
+  // Java's library refuses an object that it tries on a record whose definition has not ended.
+  bool is_circular() const { return is_circular_; }
+
+  bool fits_in(const Node& record, const Field& field) {
+    record_ = &record;
+    return fits(field, 0) && !is_circular_;
+  }
+
+ private:
   bool fits(const Field& field, size_t depth) {
     if (!field.default_value) return false;
     const bool is_real = field.type->kind == Kind::kFloat || field.type->kind == Kind::kDouble;
@@ -30,7 +39,6 @@ class DefaultCheck {
            fits(*field.type, *field.default_value, depth);
   }
 
- private:
   bool fits(const Node& type, const JsonTree& value, size_t depth) {
     if (depth > kDeepestValue) steps_left_ = 0;
     if (--steps_left_ < 0) return false;
@@ -62,6 +70,8 @@ class DefaultCheck {
   }
 
   bool fits_record(const Node& record, const JsonTree& object, size_t depth) {
+    for (const Node* open = record_; open != nullptr; open = open->outer) is_circular_ |= open == &record;
+    if (is_circular_) return false;
     steps_left_ -= std::ssize(record.fields) + std::ssize(object.parts);
     std::vector<const JsonTree*> members(record.fields.size());
     for (const JsonTree& member : object.parts)
@@ -75,6 +85,8 @@ class DefaultCheck {
   }
 
   int64_t steps_left_ = kMostSteps;
+  const Node* record_ = nullptr;  // which has the default
+  bool is_circular_ = false;
 };
 
 }  // namespace
@@ -98,9 +110,11 @@ Status check_defaults(const Types& types) {
   DefaultCheck check;
   for (const Node& node : types.nodes) {
     for (const Field& field : node.fields) {
-      if (!field.default_value || check.fits(field, 0)) continue;
+      if (!field.default_value || check.fits_in(node, field)) continue;
       const std::string place =
           fmt::format("the default of the field '{:.100}' of '{:.200}'", field.name, node.label());
+      if (check.is_circular())
+        return fail(Errc::kInvalidArgument, place + " cannot be a record within which the field is defined");
       if (check.gave_up())
         return fail(Errc::kTooLarge,
                     fmt::format("{} has more than {} levels, or takes more than {} steps to check", place,

@@ -8,6 +8,7 @@
 #include "defaults.h"
 #include "printer.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 #include "tributary/formats/avro_encoding.h"
 #include "tributary/formats/logical_values.h"
 #include "tributary/schema/schema.h"
@@ -19,13 +20,25 @@ using formats::put_bytes;
 using formats::put_long;
 using Is = JsonTree::Is;
 
-// True if a float or double would have other digits than the number.
-bool would_round(const Node& type, const JsonTree& json) {
-  if ((type.kind != Kind::kFloat && type.kind != Kind::kDouble) || !json.is_number()) return false;
-  const double value = json.number();
-  if (json.is == Is::kInteger && fmt::format("{:.0f}", value) != json.text) return true;
-  return type.kind == Kind::kFloat &&
-         std::strtod(fmt::format("{}", static_cast<float>(value)).c_str(), nullptr) != value;
+std::string significant_digits(std::string_view number) {
+  std::string digits(number.substr(0, number.find_first_of("eE")));
+  std::erase_if(digits, [](char c) { return c < '0'; });
+  return std::string(trim(digits, "0"));
+}
+
+// How much a type would change a value: by rounding it, or by adding fields.
+enum class Change : uint8_t { kNone, kSmall, kLarge };
+
+Change change_by(const Node& type, const JsonTree& json) {
+  if (type.kind == Kind::kRecord)
+    return json.parts.size() == type.fields.size() ? Change::kNone : Change::kSmall;
+  if ((type.kind != Kind::kFloat && type.kind != Kind::kDouble) || !json.is_number()) return Change::kNone;
+  const auto is_kept = [&](auto value) {
+    if (json.is == Is::kInteger) return fmt::format("{:.0f}", value) == json.text;
+    return significant_digits(fmt::format("{}", value)) == significant_digits(json.text);
+  };
+  if (type.kind == Kind::kDouble) return is_kept(json.number()) ? Change::kNone : Change::kSmall;
+  return is_kept(std::strtof(json.text.c_str(), nullptr)) ? Change::kNone : Change::kLarge;
 }
 
 class BinaryWriter {
@@ -208,9 +221,9 @@ class BinaryWriter {
 
   bool put_union(const Node& type, const JsonTree& json) {
     std::pair<std::string, Fault> deepest{"", {Fault::Is::kMisfit, &type, &json}};  // it tells the most
-    for (const bool rounds : {false, true}) {
+    for (const Change change : {Change::kNone, Change::kSmall, Change::kLarge}) {
       for (size_t i = 0; i < type.branches.size() && steps_left_ >= 0; ++i) {
-        if (would_round(*type.branches[i], json) != rounds) continue;
+        if ((defaults_ > 0 ? Change::kNone : change_by(*type.branches[i], json)) != change) continue;
         if (put_branch(type, i, json)) return true;
         if (path_.size() > deepest.first.size()) deepest = {path_, fault_};
       }

@@ -72,6 +72,11 @@ void take_logical_type(const JsonTree& json, Node& node) {
   node.scale = type.scale;
 }
 
+bool has_huge_integer(const JsonTree& json) {
+  return (json.is == Is::kInteger && !parse_number<int64_t>(json.text)) ||
+         std::ranges::any_of(json.parts, has_huge_integer);
+}
+
 template <typename T>
 void drop_repeated(std::vector<T>& all) {
   std::set<T> seen;
@@ -81,6 +86,8 @@ void drop_repeated(std::vector<T>& all) {
 class TypeReader {
  public:
   TypeReader(const NamedTypes& imported, Types& types) : imported_(imported), types_(types) {}
+
+  bool uses_names_early() const { return uses_names_early_; }
 
   Status read_all(const JsonTree& json) {
     TRIBUTARY_ASSIGN(types_.root, read(json, ""));
@@ -124,7 +131,7 @@ class TypeReader {
       if (items == nullptr) return refuse(fmt::format("the {} has no '{}'", *type, attribute));
       TRIBUTARY_ASSIGN(node.items, read(*items, space));
     }
-    node.properties = properties_of(json, kTypeAttributes);
+    TRIBUTARY_TRY(read_properties(json, node));
     take_logical_type(json, node);
     return &node;
   }
@@ -145,6 +152,7 @@ class TypeReader {
     const std::string full = name.find('.') == std::string::npos ? Name{space, name}.full() : name;
     if (const Node* node = defined(full)) return node;
     if (const Node* node = defined(name)) return node;
+    uses_names_early_ |= !begun_.contains(full);
     return &await(full);
   }
 
@@ -197,7 +205,7 @@ class TypeReader {
     node.kind = kind;
     node.name = std::move(name);
     node.doc = doc_of(json);
-    node.properties = properties_of(json, kTypeAttributes);
+    TRIBUTARY_TRY(read_properties(json, node));
     TRIBUTARY_TRY(kind == Kind::kRecord
                       ? read_record(json, node)
                       : (kind == Kind::kEnum ? read_enum(json, node) : read_fixed(json, node)));
@@ -214,6 +222,13 @@ class TypeReader {
       return refuse(fmt::format("the type '{:.200}' has two different definitions", full));
     }
     return &node;
+  }
+
+  Status read_properties(const JsonTree& json, Node& node) const {
+    node.properties = properties_of(json, kTypeAttributes);
+    const bool has_parts = node.kind == Kind::kRecord || node.items != nullptr;
+    if (!has_parts || std::ranges::none_of(node.properties, has_huge_integer)) return {};
+    return refuse("a property has an integer of more than 64 bits, which Java's clients cannot read there");
   }
 
   Result<std::vector<std::string>> read_aliases(const JsonTree& json) const {
@@ -233,6 +248,7 @@ class TypeReader {
     if (fields == nullptr || fields->is != Is::kArray)
       return refuse(fmt::format("the record '{:.200}' has no array 'fields'", node.label()));
     node.is_error = *json.find_string("type") == "error";
+    node.outer = std::exchange(record_, &node);
     for (const JsonTree& field : fields->parts) {
       const std::string* name = field.find_string("name");
       if (name == nullptr) return refuse(fmt::format("a field of '{:.200}' has no 'name'", node.label()));
@@ -243,6 +259,7 @@ class TypeReader {
       TRIBUTARY_TRY(read_field(field, node.name.space, node.fields.back()));
       path_.pop_back();
     }
+    record_ = node.outer;
     return {};
   }
 
@@ -299,7 +316,9 @@ class TypeReader {
   std::map<Kind, const Node*> primitives_;  // without properties
   std::map<std::string, Node*> awaited_;    // their definitions have not ended
   std::set<std::string> begun_;
+  bool uses_names_early_ = false;       // before their definition has begun
   std::vector<std::string_view> path_;  // of the field that is read
+  const Node* record_ = nullptr;        // which has that field
 };
 
 }  // namespace
@@ -307,9 +326,20 @@ class TypeReader {
 Status parse_types(std::string_view text, const NamedTypes& imported, Types& types) {
   const auto json = read_tree(text, kDeepestSchema);
   if (!json) return fail(json.error().code, "the schema " + json.error().message);
-  TRIBUTARY_TRY(TypeReader(imported, types).read_all(*json));
+  TypeReader reader(imported, types);
+  TRIBUTARY_TRY(reader.read_all(*json));
   TRIBUTARY_TRY(check_depth(*types.root));
-  return check_defaults(types);
+  TRIBUTARY_TRY(check_defaults(types));
+  if (!reader.uses_names_early()) return {};
+  // The registry stores the printed text, in which definitions have moved to their first use.
+  Types again;
+  TypeReader second(imported, again);
+  if (second.read_all(
+          read_tree(print_types(*types.root, Style::kJava, imported), kDeepestSchema).value_or(JsonTree())) &&
+      check_defaults(again))
+    return {};
+  return fail(Errc::kInvalidArgument,
+              "the schema is invalid when each type is defined where it is first used; write it that way");
 }
 
 }  // namespace tributary::schema::avro

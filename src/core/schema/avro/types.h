@@ -48,7 +48,8 @@ struct Node {
   std::vector<std::string> symbols;
   std::map<std::string, size_t, std::less<>> places;  // of the fields or symbols
   std::optional<std::string> default_symbol;
-  bool is_error = false;  // a record of a protocol
+  bool is_error = false;        // a record of a protocol
+  const Node* outer = nullptr;  // of a record: the one within which it is defined
   Name name;
   std::optional<std::string> doc;
   std::vector<Name> aliases;
