@@ -11,6 +11,9 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_library(tl_expected INTERFACE)
 add_library(prometheus-cpp-core INTERFACE)
 target_link_libraries(prometheus-cpp-core INTERFACE prometheus-cpp::core)
+# Most brokers never use it, and as a shared library it would take more of their memory.
+add_library(protobuf INTERFACE)
+target_link_libraries(protobuf INTERFACE -l:libprotobuf.a z)
 
 find_program(MOLD_PROGRAM mold)
 if(MOLD_PROGRAM)
