@@ -69,11 +69,11 @@ tributary_room(broker FOLDERS shard security cluster health controller partition
                COLD_FOLDERS archive cluster controller declarations health partitions links security)
 
 tributary_room(operator/platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)
-tributary_room(operator/ops COLD FOLDERS common cluster moves access transactions topics groups records links platform archive activity
+tributary_room(operator/ops COLD FOLDERS common cluster moves access transactions topics groups records schemas links platform archive activity
                LINKS tributary_archive tributary_client tributary_declared tributary_platform tributary_reports nlohmann_json::nlohmann_json)
 tributary_room(operator/audit COLD LINKS tributary_ops)
 tributary_room(operator/web COLD LINKS tributary_ops tributary_admin)
-tributary_room(operator/cli COLD FOLDERS common cluster topics access links archive groups platform records
+tributary_room(operator/cli COLD FOLDERS common cluster topics access links archive groups platform records schemas
                TOGETHER .*_commands completion man_page program run
                LINKS tributary_ops tributary_audit tributary_platform rdkafka)
 

@@ -66,6 +66,12 @@ constexpr Setting kRows[] = {
      .listed = false,
      .doc = "The role that may read records on the admin port, as far as the access rules allow it; a viewer "
             "needs a rule that names it. The default is view if the node has an authorizer, and else operate."},
+    {.name = "admin.schema.registry.ca.file", .type = kString, .default_value = "", .own = true, .listed = false,
+     .doc = "PEM file with the authorities of admin.schema.registry.url; empty means the system's."},
+    {.name = "admin.schema.registry.login", .type = kPassword, .own = true, .listed = false,
+     .doc = "NAME:PASSWORD for admin.schema.registry.url."},
+    {.name = "admin.schema.registry.url", .type = kString, .default_value = "", .own = true, .listed = false,
+     .doc = "Another schema registry for the console; empty means the cluster's own."},
     {.name = "admin.ssl.cipher.suites", .type = kList, .default_value = "", .own = true, .listed = false,
      .doc = "Cipher suites of the admin port; empty means the library's default."},
     {.name = "admin.ssl.enabled.protocols", .type = kList, .default_value = "TLSv1.2,TLSv1.3", .own = true,

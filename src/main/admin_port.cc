@@ -129,8 +129,8 @@ void check_admin_port(config::LoadResult& loaded) {
     loaded.warnings.push_back(std::move(doubt));
 }
 
-AdminPort::AdminPort(broker::Broker& broker, const Clock& clock, std::string region)
-    : broker_(broker), clock_(clock), node_(broker, std::move(region)) {
+AdminPort::AdminPort(broker::Broker& broker, const Clock& clock, const config::Values& values)
+    : broker_(broker), clock_(clock), node_(broker, values) {
   for (AdminRoute& route : admin_routes(broker, api_, [this] { return metrics(); })) {
     auto logged = [handler = std::move(route.handler)](const auto& request) {
       return run_and_log(handler, request);

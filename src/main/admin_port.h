@@ -21,7 +21,7 @@ void check_admin_port(config::LoadResult& loaded);
 
 class AdminPort {
  public:
-  AdminPort(broker::Broker& broker, const Clock& clock, std::string region);
+  AdminPort(broker::Broker& broker, const Clock& clock, const config::Values& values);
 
   // Does nothing if admin.listen is empty. The values have passed check_admin_port().
   Status start(const config::Values& values);

@@ -17,6 +17,13 @@ Result<client::ClusterOptions> own_cluster(const broker::Broker& broker) {
                                 .controller_security = broker.own_controller_security()};
 }
 
+OwnNode::OwnNode(const broker::Broker& broker, const config::Values& values)
+    : broker_(broker),
+      region_(values.find("region").value_or("")),
+      registry_{values.get_string("admin.schema.registry.url"),
+                values.find("admin.schema.registry.login").value_or(""),
+                values.get_string("admin.schema.registry.ca.file")} {}
+
 web::NodeFacts OwnNode::facts() const {
   return {raw(broker_.node_id()), TRIBUTARY_VERSION, region_, broker_.has_access_rules()};
 }

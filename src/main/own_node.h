@@ -10,16 +10,18 @@ Result<client::ClusterOptions> own_cluster(const broker::Broker& broker);
 
 class OwnNode final : public web::Node {
  public:
-  OwnNode(const broker::Broker& broker, std::string region) : broker_(broker), region_(std::move(region)) {}
+  OwnNode(const broker::Broker& broker, const config::Values& values);
 
   Result<client::ClusterOptions> cluster() const override { return own_cluster(broker_); }
   web::NodeFacts facts() const override;
+  ops::RegistryOptions registry() const override { return registry_; }
   bool allows(const admin::HttpRequest& request, security::AclOperation operation,
               std::string_view topic) const override;
 
  private:
   const broker::Broker& broker_;
   const std::string region_;
+  const ops::RegistryOptions registry_;
 };
 
 }  // namespace tributary

@@ -157,7 +157,7 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
     return config::LoadResult{std::move(next.values), {}, std::move(next.errors)};
   };
   broker::Broker broker(options);
-  AdminPort admin_port(broker, clock, values.find("region").value_or(""));
+  AdminPort admin_port(broker, clock, values);
   if (Status bound = admin_port.start(values); !bound) {
     spdlog::critical("{}", bound.error().message);
     return exit_code_of(bound.error());

@@ -2,7 +2,8 @@
 // else's.
 //
 // They fail with kUnsupported if there is no registry, kNotFound for an unknown subject, version or id,
-// kInvalidArgument for what the registry refuses as invalid or incompatible, and kDenied without the right.
+// kInvalidArgument for what the registry refuses as invalid or incompatible, kExists if a mode or a reference
+// forbids a change, and kDenied without the right.
 #pragma once
 #include <optional>
 #include <string>

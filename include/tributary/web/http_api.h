@@ -5,6 +5,7 @@
 
 #include "tributary/admin/http_server.h"
 #include "tributary/client/cluster.h"
+#include "tributary/ops/registry_options.h"
 #include "tributary/security/rule.h"
 
 namespace tributary::web {
@@ -23,6 +24,7 @@ class Node {
   // Fails with the reason why there is no broker to ask.
   virtual Result<client::ClusterOptions> cluster() const = 0;
   virtual NodeFacts facts() const = 0;
+  virtual ops::RegistryOptions registry() const { return {}; }
   // Decides as for a Kafka client with the caller's name and address. A viewer needs a rule that names it.
   virtual bool allows(const admin::HttpRequest& request, security::AclOperation operation,
                       std::string_view topic) const = 0;

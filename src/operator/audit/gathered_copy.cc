@@ -51,7 +51,7 @@ class GatheredCopy final : public Copy {
   Status check_missed(const Stream& stream);
   Status check_repeated(const Stream& stream);
   Status count_kept(const Stream& stream, Offset held_from);
-  bool is_wanted(const Record& record, const RecordReader& reader, const link::Omissions& omitted);
+  Result<bool> is_wanted(const Record& record, const RecordReader& reader, const link::Omissions& omitted);
   Status owe_deleted(Range range, Ledger& ledger) override;
   Status compare(Ledger& ledger) override;
   Status walk_through(GatheredLog& log, Offset from, Ledger& ledger);
@@ -223,14 +223,18 @@ Result<Range> GatheredCopy::check_offsets() {
 }
 
 // Returns whether the flow, as it is defined now, must have kept the reader's record.
-bool GatheredCopy::is_wanted(const Record& record, const RecordReader& reader,
-                             const link::Omissions& omitted) {
+Result<bool> GatheredCopy::is_wanted(const Record& record, const RecordReader& reader,
+                                     const link::Omissions& omitted) {
   const bool may_be_dead_letter =
       flow_.unparsable == link::Unparsable::kDeadLetter && record.view.size > cleanup_.max_message_bytes / 2;
   const bool is_too_old = record.base_offset < omitted.older_until && record.time < omitted.older_than;
   if (may_be_dead_letter || is_too_old || reader.has_passed(route_.target.place().id)) return false;
-  return !rules_.filter || rules_.filter->evaluate({&record.view, record.time, id_.second, record.offset},
-                                                   scratch_) == link::Verdict::kKeep;
+  if (!rules_.filter) return true;
+  const link::TopicSchemas schemas = {&route_.source.session().catalog(), id_.first};
+  const link::Verdict verdict =
+      rules_.filter->evaluate({&record.view, record.time, id_.second, record.offset, {}, schemas}, scratch_);
+  if (verdict == link::Verdict::kUndecided) return tl::unexpected(scratch_.why_undecided());
+  return verdict == link::Verdict::kKeep;
 }
 
 // The log can begin within a batch. Its remaining records are the last ones with their content.
@@ -239,7 +243,8 @@ Status GatheredCopy::owe_deleted(Range range, Ledger& ledger) {
   RecordReader reader = read_source();
   TRIBUTARY_TRY(reader.for_each(range, [&](const Record& record) -> Status {
     ledger.note(record.offset);
-    if (!is_wanted(record, reader, omitted_at_head_)) return {};
+    TRIBUTARY_ASSIGN(const bool is_owed, is_wanted(record, reader, omitted_at_head_));
+    if (!is_owed) return {};
     ledger.owe(record.offset, Debt::kDeleted);
     const uint32_t digest = digest_of(record.view);
     if (!nameless_.contains(digest)) return {};
@@ -281,7 +286,9 @@ Status GatheredCopy::compare_part(const SourcePosition& position, int64_t first_
     } else if (cleanup_.is_compacted) {
       return {};
     }
-    if (knows_filter && is_wanted(record, walk.source, position.omitted))
+    TRIBUTARY_ASSIGN(const bool is_owed,
+                     knows_filter ? is_wanted(record, walk.source, position.omitted) : false);
+    if (is_owed)
       walk.ledger.owe(record.offset, knows_epoch && record.epoch > position.epoch ? Debt::kReplaced : debt);
     return {};
   }));

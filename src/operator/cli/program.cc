@@ -68,6 +68,7 @@ void add_login_options(CLI::App& program, LoginOptions& options) {
   add("--tls-key", options.tls_key, "FILE", "The key of --tls-cert, if that file does not contain it");
   add("--controller-config", options.controller_config, "FILE",
       "Client properties for the controllers' listeners, if these need another login");
+  add("--registry", options.registry, "URL", "Schema registry; default: the profile's, or the cluster's own");
 }
 
 }  // namespace
@@ -101,6 +102,7 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   add_acl_commands(*program, session);
   add_produce_command(*program, session);
   add_consume_command(*program, session);
+  add_schema_commands(*program, session);
   add_cluster_commands(*program, session);
   add_feature_commands(*program, session);
   add_broker_commands(*program, session);

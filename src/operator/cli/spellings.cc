@@ -15,6 +15,7 @@ struct Spelling {
 
 // For words that stand where a verb should.
 constexpr Spelling kOtherVerbs[] = {
+    {"", "registry", "use 'tributary schema'"},
     {"", "security", "use 'tributary acl' or 'tributary user'"},
     {"cluster", "config",
      "use 'tributary config get NAME --broker ID', or 'config set --cluster NAME=VALUE'"},
@@ -40,6 +41,8 @@ constexpr Spelling kOtherOptions[] = {
     {"consume", "--property", R"(use --format, such as -f '%k\t%v\n')"},
     {"consume", "--timeout-ms", "use --offset :end to stop at the end"},
     {"produce", "--property", R"(use --format, such as -f '%k\t%v\n')"},
+    {"schema config", "--global", "leave --global and the subject out"},
+    {"schema mode", "--global", "leave --global and the subject out"},
     {"group", "--describe", "use 'tributary group describe GROUP'"},
     {"group", "--list", "use 'tributary group list'"},
     {"group", "--reset-offsets", "use 'tributary group seek GROUP'"},
@@ -50,6 +53,33 @@ constexpr Spelling kOtherOptions[] = {
     {"topic", "--describe", "use 'tributary topic describe TOPIC'"},
     {"topic", "--list", "use 'tributary topic list'"},
 };
+
+// What follows rpk's `registry`, and the verb of `schema` that does it.
+constexpr Spelling kRegistryVerbs[] = {
+    {"subject", "list", "list"},
+    {"subject", "delete", "delete"},
+    {"schema", "list", "list"},
+    {"schema", "get", "get"},
+    {"schema", "create", "register"},
+    {"schema", "check-compatibility", "check"},
+    {"schema", "delete", "delete"},
+    {"compatibility-level", "get", "config"},
+    {"compatibility-level", "set", "config"},
+    {"mode", "get", "mode"},
+    {"mode", "set", "mode"},
+    {"mode", "reset", "mode"},
+};
+
+void respell_registry(std::vector<std::string>& words, size_t at) {
+  for (const auto& [noun, verb, ours] : kRegistryVerbs) {
+    if (at + 2 >= words.size() || words[at + 1] != noun || words[at + 2] != verb) continue;
+    words[at] = "schema";
+    words[at + 1] = ours;
+    words.erase(words.begin() + static_cast<std::ptrdiff_t>(at + 2));
+    if (verb == "reset") words.emplace_back("--reset");
+    return;
+  }
+}
 
 std::string_view option_in(std::string_view word) { return word.substr(0, word.find('=')); }
 
@@ -65,6 +95,8 @@ std::vector<std::string> respell(const CLI::App& program, std::vector<std::strin
   }
   if (wrong.word == "version" && wrong.command == "tributary") {
     *verb = "--version";
+  } else if (wrong.word == "registry" && wrong.command == "tributary") {
+    respell_registry(words, wrong.index);
   } else if ((wrong.word == "consume" || wrong.word == "produce") && wrong.command == "tributary topic") {
     words.erase(std::find(std::make_reverse_iterator(verb), words.rend(), "topic").base() - 1);
   }

@@ -135,7 +135,7 @@ HttpResponse run_route(const Node& node, const Route& route, const HttpRequest& 
   const bool is_for_panel = asked.wants_report && !admin::is_change(request);
   if (is_for_panel && route.kind != Route::Kind::kListing) cluster->timeout = kTimeoutOfPanels;
   Call call(node, request, std::move(asked.name), asked.query, std::move(asked.body));
-  call.session.open(std::move(*cluster));
+  call.session.open(std::move(*cluster), node.registry());
   call.command.set_verb(route.verb);
   Reply reply = handle(route, call);
   if (reply && std::holds_alternative<HttpResponse>(*reply)) return std::get<HttpResponse>(std::move(*reply));

@@ -24,6 +24,9 @@ TEST_F(SpellingsTest, ThoseOfRpk_AreTranslated) {
   EXPECT_EQ(respelled("--user topic topic -X a:1 consume topic --format json"),
             "--user topic -X a:1 consume topic --format json");
   EXPECT_EQ(respelled("topic produce a"), "produce a");
+  EXPECT_EQ(respelled("registry schema create a --schema f --format json"),
+            "schema register a --schema f --output json");
+  EXPECT_EQ(respelled("registry mode reset a"), "schema mode a --reset");
   EXPECT_EQ(respelled("topic list --format json"), "topic list --output json");
   EXPECT_EQ(respelled("group list --format=json"), "group list --output=json");
 }

@@ -212,6 +212,7 @@ TEST(Protobuf, WritesJsonForFilters) {
                     "0202"
                     "08ffffffffffffffffff01"),
             R"({"u":18446744073709551615})");
+  EXPECT_EQ(decoded(schema, "0807"), decoded(schema, "000807"));  // as KafkaJS writes it
   EXPECT_EQ(encoded(schema, R"({"bigCount":"7","e":1,"o":null,"r":[1],"b":"_w"})"), "00080710012201022a01ff");
 }
 

@@ -72,7 +72,19 @@ class ProtobufSchema final : public Schema {
   }
 
  private:
+  // KafkaJS writes no indexes, and means the first message. Its data begins with a tag, which as a count
+  // would be at least 4.
   Result<const Message*> take_message(ByteView& data) const {
+    constexpr uint8_t kLowestTag = 8;
+    const ByteView whole = data;
+    auto message = take_indexed_message(data);
+    if (message || whole.empty() || whole.front() < kLowestTag || compiled_.file->message_type_count() == 0)
+      return message;
+    data = whole;
+    return compiled_.file->message_type(0);
+  }
+
+  Result<const Message*> take_indexed_message(ByteView& data) const {
     std::vector<int32_t> indexes;
     if (!take_indexes(data, indexes))
       return fail(Errc::kCorruption, "the data does not begin with the indexes of a message");

@@ -27,6 +27,7 @@ void add_archive_commands(CLI::App& program, Session& session);
 void add_restore_command(CLI::App& program, Session& session);
 void add_produce_command(CLI::App& program, Session& session);
 void add_consume_command(CLI::App& program, Session& session);
+void add_schema_commands(CLI::App& program, Session& session);
 void add_quota_commands(CLI::App& program, Session& session);
 void add_apply_command(CLI::App& program, Session& session);
 void add_platform_commands(CLI::App& program, Session& session);

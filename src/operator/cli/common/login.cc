@@ -8,6 +8,8 @@
 namespace tributary::cli {
 namespace {
 
+constexpr const char* kRegistryKey = "schema.registry.url";
+
 void erase_keys(ClientProperties& properties, std::initializer_list<std::string_view> prefixes) {
   for (const std::string_view prefix : prefixes)
     std::erase_if(properties, [&](const auto& entry) { return entry.first.starts_with(prefix); });
@@ -49,6 +51,16 @@ Status apply_sasl_options(const LoginOptions& options, ClientProperties& propert
   return {};
 }
 
+// The keys are those of Confluent's clients.
+ops::RegistryOptions registry_in(const ClientProperties& properties) {
+  const auto either = [&](std::string_view key, std::string_view other) {
+    return value_of(properties, properties.contains(key) ? key : other);
+  };
+  return {value_of(properties, kRegistryKey),
+          either("schema.registry.basic.auth.user.info", "basic.auth.user.info"),
+          either("schema.registry.ssl.ca.location", "schema.registry.ssl.truststore.location")};
+}
+
 Result<ClientProperties> read_chosen_properties(const LoginOptions& options, const Profiles& profiles) {
   if (!options.command_config.empty()) {
     if (options.profile.empty()) return read_client_properties(options.command_config);
@@ -66,6 +78,12 @@ Result<ClientProperties> read_chosen_properties(const LoginOptions& options, con
 Status apply_options(const LoginOptions& options, ClientProperties& properties) {
   TRIBUTARY_TRY(apply_tls_options(options, properties));
   TRIBUTARY_TRY(apply_sasl_options(options, properties));
+  if (!options.registry.empty()) {
+    // The password for one registry is never sent to another.
+    if (properties.contains(kRegistryKey) && options.registry != properties[kRegistryKey])
+      erase_keys(properties, {"basic.auth.", "schema.registry.basic.auth."});
+    properties[kRegistryKey] = options.registry;
+  }
   if (!options.controller_config.empty()) properties[kControllerConfigKey] = options.controller_config;
   const bool wants_tls = options.tls || !options.tls_ca.empty() || !options.tls_cert.empty();
   const bool wants_sasl = !options.user.empty() || !options.mechanism.empty();
@@ -95,6 +113,7 @@ Result<Login> find_login(const LoginOptions& options, const Profiles& profiles,
   TRIBUTARY_ASSIGN(ClientProperties properties, read_chosen_properties(options, profiles));
   TRIBUTARY_TRY(apply_options(options, properties));
   Login login;
+  login.registry = registry_in(properties);
   // What the command line names comes before the environment.
   login.brokers = value_of(properties, "bootstrap.servers");
   const bool is_named =

@@ -6,6 +6,7 @@
 #include "common/client_properties.h"
 #include "common/profiles.h"
 #include "tributary/client/security.h"
+#include "tributary/ops/registry_options.h"
 
 namespace tributary::cli {
 
@@ -20,6 +21,7 @@ struct LoginOptions {
   std::string user, mechanism, password_file;
   bool tls = false;
   std::string tls_ca, tls_cert, tls_key;
+  std::string registry = {};
 };
 
 struct Login {
@@ -27,6 +29,7 @@ struct Login {
   config::SecuritySettings settings;  // what `to_brokers` was made from
   client::Security to_brokers;
   client::Security to_controllers;
+  ops::RegistryOptions registry;
 };
 
 // Lets the options override what the properties say.

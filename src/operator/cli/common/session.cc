@@ -26,7 +26,7 @@ Status Session::open() {
   ClusterOptions cluster{std::move(bootstrap), timeout, options.verbose};
   cluster.security = login.to_brokers;
   cluster.controller_security = login.to_controllers;
-  ops::Session::open(std::move(cluster));
+  ops::Session::open(std::move(cluster), login.registry);
   return {};
 }
 

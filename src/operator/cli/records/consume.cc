@@ -4,6 +4,7 @@
 #include "records/consumer.h"
 #include "records/format.h"
 #include "records/reading_plan.h"
+#include "records/record_coding.h"
 #include "records/record_filter.h"
 #include "records/record_verbs.h"
 #include "tributary/client/interrupt.h"
@@ -58,7 +59,10 @@ class Printing {
         watch_(watch),
         selection_(selection),
         json_(session.out.json() || options.format == "json"),
-        count_(options.count) {}
+        count_(options.count),
+        catalog_(session.catalog()) {
+    if (options.decode.value_or(json_ || isatty(STDOUT_FILENO) == 1)) decoding_.emplace(session, !json_);
+  }
 
   void run() {
     out_.make_stream();
@@ -124,6 +128,7 @@ class Printing {
       watch_.note_record(id, message.offset);
       if (plan_ == nullptr || plan_->wants(id, message.offset, rd_kafka_message_timestamp(&message, nullptr)))
         print(message);
+      if (failed_) return;  // a group must not get past this record
       if (plan_ != nullptr) plan_->reached(id, message.offset + 1);
       constexpr uint64_t kRecordsPerFlush = 1000;
       next_[id] = unflushed_[id] = message.offset + 1;
@@ -133,7 +138,13 @@ class Printing {
 
   void print(const rd_kafka_message_t& message) {
     RecordView record = to_view(message);
-    if (!selection_.filter.keeps(record)) return;
+    const Result<bool> is_kept = selection_.filter.keeps(record, catalog_);
+    if (!is_kept) {
+      report_.failure("--filter", is_kept.error().message);
+      failed_ = true;
+    }
+    if (!is_kept.value_or(false)) return;
+    if (decoding_) decoding_->decode(record);
     record.number = ++printed_;
     line_.clear();
     if (json_) {
@@ -157,6 +168,8 @@ class Printing {
   Selection& selection_;
   bool json_;
   int64_t count_;
+  schema::Catalog& catalog_;
+  std::optional<RecordDecoding> decoding_;
   uint64_t taken_ = 0, printed_ = 0;
   Positions next_, unflushed_;
   bool failed_ = false;

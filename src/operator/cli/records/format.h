@@ -17,6 +17,7 @@
 
 #include "tributary/base/ids.h"
 #include "tributary/base/result.h"
+#include "tributary/schema/decoder.h"
 
 namespace tributary::cli {
 
@@ -50,6 +51,9 @@ struct RecordView {
   std::optional<std::string_view> value;
   std::vector<std::pair<std::string_view, std::optional<std::string_view>>> headers;
   uint64_t number = 0;  // counts the records of this run from 1
+  // In place of the bytes, where a format has %k or %v without an encoding.
+  std::optional<schema::Decoded> decoded_key = {}, decoded_value = {};
+  std::vector<std::optional<schema::Decoded>> decoded_headers = {};  // none, or one for each
 };
 
 // Appends the record to `out`. A null key or value adds nothing.

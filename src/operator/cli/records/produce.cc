@@ -6,6 +6,7 @@
 #include "records/delivery_faults.h"
 #include "records/input.h"
 #include "records/producer.h"
+#include "records/record_coding.h"
 #include "records/record_reader.h"
 #include "records/record_verbs.h"
 #include "tributary/base/parse_number.h"
@@ -152,9 +153,33 @@ OutgoingRecord to_record(const ProduceOptions& options, const Headers& headers, 
   return record;
 }
 
+// What the options add to each record, or change in it.
+struct Additions {
+  Headers headers;
+  RecordEncoding key, value;
+};
+
+Result<Additions> additions_of(Session& session, const ProduceOptions& options) {
+  Additions additions;
+  TRIBUTARY_ASSIGN(additions.headers, parse_headers(options.headers));
+  TRIBUTARY_ASSIGN(additions.key,
+                   RecordEncoding::open(session, options.key_schema, options.topic, schema::Part::kKey));
+  TRIBUTARY_ASSIGN(additions.value,
+                   RecordEncoding::open(session, options.value_schema, options.topic, schema::Part::kValue));
+  return additions;
+}
+
+Status encode_parts(const Additions& additions, std::string_view unit, OutgoingRecord& record) {
+  const Status key = additions.key.encode(record.key),
+               status = key ? additions.value.encode(record.value) : key;
+  if (status) return {};
+  return fail(Errc::kCorruption, fmt::format("the {} of {} {}: {}", key ? "value" : "key", unit,
+                                             record.number, status.error().message));
+}
+
 // Sends records until the input ends. Returns false if it stopped earlier because a signal came or a topic
 // does not exist. `last` is the number of the last record that was sent.
-Result<bool> send_all(const ProduceOptions& options, const Headers& headers, const Input& input,
+Result<bool> send_all(const ProduceOptions& options, const Additions& additions, const Input& input,
                       RecordReader& reader, KnownTopics& topics, Producer& producer, uint64_t& last) {
   for (;;) {
     auto read = reader.next();
@@ -162,7 +187,8 @@ Result<bool> send_all(const ProduceOptions& options, const Headers& headers, con
     TRIBUTARY_TRY(input.status());
     TRIBUTARY_TRY(read);
     if (!*read) return true;
-    const OutgoingRecord record = to_record(options, headers, std::move(**read));
+    OutgoingRecord record = to_record(options, additions.headers, std::move(**read));
+    TRIBUTARY_TRY(encode_parts(additions, reader.unit(), record));
     if (record.topic.empty())
       return fail(Errc::kCorruption, fmt::format("{} {} names no topic", reader.unit(), record.number));
     if (options.keep_partitions && record.partition < 0)
@@ -196,7 +222,7 @@ std::string summary_of(const ProduceOptions& options, uint64_t sent, const Repor
 Status produce(Session& session, const ProduceOptions& options) {
   TRIBUTARY_ASSIGN(Format format, parse_format(options.format, kProduceFields));
   TRIBUTARY_ASSIGN(Format report, parse_format(options.report, kReportFields));
-  TRIBUTARY_ASSIGN(const Headers headers, parse_headers(options.headers));
+  TRIBUTARY_ASSIGN(const Additions additions, additions_of(session, options));
   if (options.keep_partitions && !reads_json(options))
     return fail(Errc::kInvalidArgument, "--keep-partitions needs --format json; other formats have %p");
   TRIBUTARY_ASSIGN(Settings settings, settings_of(options, session.cluster().timeout_ms()));
@@ -225,7 +251,7 @@ Status produce(Session& session, const ProduceOptions& options) {
                                             : RecordReader::open(std::move(format), input, most));
   reporter.set_unit(reader.unit());
   uint64_t last = 0;
-  const Result<bool> all_read = send_all(options, headers, input, reader, topics, *producer, last);
+  const Result<bool> all_read = send_all(options, additions, input, reader, topics, *producer, last);
   finish(session.report, *producer);
   std::string summary = summary_of(options, producer->sent(), reporter);
   const bool cut_short = !all_read || !*all_read;

@@ -11,6 +11,24 @@ constexpr const char* kFormats =
     "  %K %V %T lengths of key, value and topic; \\n \\t \\xHH characters\n"
     "  %k{hex} %v{base64} %K{big32} %d{rfc3339} encodings; docs/reference/cli.md lists all of them";
 
+void add_schema_choice(CLI::App& command, SchemaChoice& choice, std::string_view part) {
+  const std::string_view key = part == "key" ? "key-" : "";
+  command
+      .add_option(
+          fmt::format("--{}subject", key), choice.subject,
+          fmt::format("Read each {} as JSON, and encode it by the latest schema of this subject", part))
+      ->type_name("SUBJECT");
+  command
+      .add_option(
+          fmt::format("--schema-{}id", key), choice.id,
+          fmt::format("The same with the schema of this id; 'topic' means the subject TOPIC-{}", part))
+      ->type_name("ID");
+  command
+      .add_option(fmt::format("--{0}message,--schema-{0}type", key), choice.message,
+                  fmt::format("Protobuf's message for each {}; default: the first one", part))
+      ->type_name("NAME");
+}
+
 }  // namespace
 
 void add_produce_command(CLI::App& program, Session& session) {
@@ -63,6 +81,8 @@ void add_produce_command(CLI::App& program, Session& session) {
       .add_option("--delivery-timeout", options.delivery_timeout,
                   "Time limit for delivering a record; default: --timeout")
       ->type_name("DURATION");
+  add_schema_choice(command, options.value_schema, "value");
+  add_schema_choice(command, options.key_schema, "key");
   command.footer(kFormats);
 }
 
@@ -96,6 +116,13 @@ void add_consume_command(CLI::App& program, Session& session) {
       ->type_name("GROUP");
   command.add_flag("--read-committed", options.read_committed,
                    "Skip records of open and aborted transactions");
+  command.add_flag_callback(
+      "--decode,--use-schema-registry", [&options] { options.decode = true; },
+      "Print keys and values as JSON by their schemas; the default on a terminal");
+  command
+      .add_flag_callback(
+          "--no-decode", [&options] { options.decode = false; }, "Print the bytes as they are")
+      ->excludes("--decode");
   command.add_option("--rack", options.rack, "Prefer replicas in this rack")->type_name("RACK");
   command.footer(kFormats);
 }

@@ -2,14 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "records/record_coding.h"
+
 namespace tributary::cli {
-namespace {
-
-std::optional<ByteView> optional_bytes(const std::optional<std::string_view>& text) {
-  return text ? std::optional(as_bytes(*text)) : std::nullopt;
-}
-
-}  // namespace
 
 Status RecordFilter::set(const std::string& typed, ops::Report& report) {
   if (typed.empty()) return {};
@@ -19,26 +14,21 @@ Status RecordFilter::set(const std::string& typed, ops::Report& report) {
   return {};
 }
 
-// A filter reads a record in its encoded form, which librdkafka does not give out.
-bool RecordFilter::keeps(const RecordView& record) {
+Result<bool> RecordFilter::keeps(const RecordView& record, schema::Catalog& catalog) {
   if (!filter_) return true;
-  std::vector<wire::Header> headers;
-  headers.reserve(record.headers.size());
-  for (const auto& [name, value] : record.headers) headers.push_back({name, optional_bytes(value)});
-  wire::BatchBuilder builder({});
-  builder.append(0, optional_bytes(record.key), optional_bytes(record.value), headers);
-  const std::vector<uint8_t> batch = builder.build();
-  const wire::RecordView view =
-      wire::RecordIterator(ByteView(batch).subspan(wire::kBatchHeaderSize), 1).next().value();
-  const link::Verdict verdict =
-      filter_->evaluate({&view, record.timestamp, record.partition, record.offset}, scratch_);
+  std::vector<uint8_t> storage;
+  const wire::RecordView view = encoded_view(record, storage);
+  const link::Verdict verdict = filter_->evaluate(
+      {&view, record.timestamp, record.partition, record.offset, {}, {&catalog, record.topic}}, scratch_);
+  if (verdict == link::Verdict::kUndecided) return tl::unexpected(scratch_.why_undecided());
   unparsable_ += verdict == link::Verdict::kUnparsable;
   return verdict == link::Verdict::kKeep;
 }
 
 void RecordFilter::finish(ops::Report& report) const {
   if (unparsable_ > 0)
-    report.note(fmt::format("records left out because their values are not JSON: {}", unparsable_));
+    report.note(fmt::format("records left out because their values have no known schema and are not JSON: {}",
+                            unparsable_));
 }
 
 }  // namespace tributary::cli

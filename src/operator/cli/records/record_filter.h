@@ -10,7 +10,8 @@ class RecordFilter {
  public:
   // With an empty text, it keeps all records. Notes how it has understood a text that it had to rewrite.
   Status set(const std::string& typed, ops::Report& report);
-  bool keeps(const RecordView& record);
+  // Fails if it needs a schema, and the registry does not answer.
+  Result<bool> keeps(const RecordView& record, schema::Catalog& catalog);
   // Notes how many records it could not judge, if any.
   void finish(ops::Report& report) const;
 

@@ -21,13 +21,14 @@ void print_number(const FormatToken& token, int64_t number, std::string& out) {
   }
 }
 
-void print_bytes(const FormatToken& token, std::string_view bytes, std::string& out) {
+void print_bytes(const FormatToken& token, std::string_view bytes,
+                 const std::optional<schema::Decoded>& decoded, std::string& out) {
   if (token.form == TextForm::kHex) {
     out += to_hex(bytes);
   } else if (token.form == TextForm::kBase64) {
     out += to_base64(bytes);
   } else {
-    out += bytes;
+    out += decoded && !decoded->json.empty() ? decoded->json : bytes;
   }
 }
 
@@ -45,9 +46,10 @@ void print_time(const FormatToken& token, TimestampMs time, std::string& out) {
 
 void print_headers(const FormatToken& token, const RecordView& record, std::string& out) {
   RecordView header;
-  for (const auto& [name, value] : record.headers) {
-    header.key = name;
-    header.value = value;
+  for (size_t i = 0; i < record.headers.size(); ++i) {
+    header.key = record.headers[i].first;
+    header.value = record.headers[i].second;
+    if (!record.decoded_headers.empty()) header.decoded_value = record.decoded_headers[i];
     print_record(token.inner, header, out);
   }
 }
@@ -57,9 +59,9 @@ void print_field(const FormatToken& token, const RecordView& record, std::string
     case 't':
       return void(out += record.topic);
     case 'k':
-      return print_bytes(token, record.key.value_or(""), out);
+      return print_bytes(token, record.key.value_or(""), record.decoded_key, out);
     case 'v':
-      return print_bytes(token, record.value.value_or(""), out);
+      return print_bytes(token, record.value.value_or(""), record.decoded_value, out);
     case 'T':
       return print_number(token, static_cast<int64_t>(record.topic.size()), out);
     case 'K':
@@ -83,9 +85,10 @@ void print_field(const FormatToken& token, const RecordView& record, std::string
   }
 }
 
-std::optional<ops::Field> whole_field(const std::optional<std::string_view>& bytes) {
+std::optional<ops::Field> whole_field(const std::optional<std::string_view>& bytes,
+                                      const std::optional<schema::Decoded>& decoded = {}) {
   if (!bytes) return std::nullopt;
-  return ops::Field{std::string(*bytes), bytes->size()};
+  return ops::Field{std::string(*bytes), bytes->size(), decoded};
 }
 
 }  // namespace
@@ -95,8 +98,9 @@ void print_record(const Format& format, const RecordView& record, std::string& o
 }
 
 void print_json_record(const RecordView& record, std::string& out) {
-  ops::Record whole{record.partition, record.offset, record.timestamp, whole_field(record.key),
-                    whole_field(record.value)};
+  ops::Record whole{record.partition, record.offset, record.timestamp,
+                    whole_field(record.key, record.decoded_key),
+                    whole_field(record.value, record.decoded_value)};
   for (const auto& [name, value] : record.headers)
     whole.headers.emplace_back(ops::Field{std::string(name), name.size()}, whole_field(value));
   out += to_json_line(record.topic, whole);

@@ -8,6 +8,13 @@
 
 namespace tributary::cli {
 
+// The schema that turns JSON into a key or a value. Without a subject and an id there is none.
+struct SchemaChoice {
+  std::string subject;
+  std::string id;       // a number, or "topic" for the latest schema of the topic's subject
+  std::string message;  // of Protobuf
+};
+
 struct ProduceOptions {
   std::string topic;  // if empty, the format has %t
   std::string format = "%v\\n";
@@ -22,6 +29,7 @@ struct ProduceOptions {
   bool auto_create = false;
   int32_t max_message_bytes = 100'000'000;
   std::string delivery_timeout;  // if empty, --timeout applies
+  SchemaChoice key_schema, value_schema;
 };
 Status produce(Session& session, const ProduceOptions& options);
 
@@ -36,6 +44,7 @@ struct ConsumeOptions {
   bool read_committed = false;
   std::string rack;
   std::string filter;
+  std::optional<bool> decode;  // null: on a terminal, and in JSON
 };
 Status consume(Session& session, const ConsumeOptions& options);
 

@@ -142,8 +142,7 @@ Status count_matching(Session& session, const ReplayOptions& options, ReplayPlan
   for (BatchRange& range : ranges_of(plan)) {
     range.isolation = Isolation::kReadCommitted;
     range.filter = options.filter;
-    TRIBUTARY_ASSIGN(const FilterCount count,
-                     count_kept(session.cluster(), range, filter, plan.definition.times));
+    TRIBUTARY_ASSIGN(const FilterCount count, count_kept(session, range, filter, plan.definition.times));
     (part++)->matching = count.kept;
     unparsable += count.unparsable;
     if (count.end < range.until)

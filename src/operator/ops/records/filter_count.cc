@@ -4,12 +4,18 @@
 
 namespace tributary::ops {
 
-Result<FilterCount> count_kept(Cluster& cluster, const BatchRange& range, const link::Filter& filter,
+Result<FilterCount> count_kept(Session& session, const BatchRange& range, const link::Filter& filter,
                                const link::TimeSpan& times) {
   link::RecordSelector selector;
-  const link::RecordSelector::Selection selection{&filter,    range.partition.second, link::Unparsable::kDrop,
-                                                  range.from, kInflatedLimit,         range.until,
-                                                  times};
+  const link::RecordSelector::Selection selection{&filter,
+                                                  range.partition.second,
+                                                  link::Unparsable::kDrop,
+                                                  range.from,
+                                                  kInflatedLimit,
+                                                  range.until,
+                                                  times,
+                                                  {},
+                                                  {&session.catalog(), range.partition.first}};
   FilterCount count;
   const auto add = [&](const wire::BatchView& batch) -> Status {
     if (batch.is_control()) return {};
@@ -18,7 +24,7 @@ Result<FilterCount> count_kept(Cluster& cluster, const BatchRange& range, const 
     count.unparsable += selector.unparsable();
     return {};
   };
-  TRIBUTARY_ASSIGN(count.end, read_batches(cluster, range, add));
+  TRIBUTARY_ASSIGN(count.end, read_batches(session.cluster(), range, add));
   return count;
 }
 

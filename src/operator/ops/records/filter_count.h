@@ -3,16 +3,17 @@
 #include "tributary/link/filter.h"
 #include "tributary/link/time_span.h"
 #include "tributary/ops/batches.h"
+#include "tributary/ops/session.h"
 
 namespace tributary::ops {
 
 struct FilterCount {
   uint64_t kept = 0;
-  uint64_t unparsable = 0;  // not kept: the filter needs a JSON value, and they have none
+  uint64_t unparsable = 0;  // not kept: the filter needs the fields of their values, and cannot read them
   Offset end = 0;           // below the end of the range if a transaction is open there
 };
 
-Result<FilterCount> count_kept(Cluster& cluster, const BatchRange& range, const link::Filter& filter,
+Result<FilterCount> count_kept(Session& session, const BatchRange& range, const link::Filter& filter,
                                const link::TimeSpan& times);
 
 }  // namespace tributary::ops

@@ -19,6 +19,40 @@ std::optional<Field> copy_field(const std::optional<ByteView>& bytes, size_t& ro
   return copy_field(as_text(*bytes), room);
 }
 
+Json decoded_json(const schema::Decoded& decoded, bool is_cut) {
+  const Json ways[] = {nullptr, "schema", "fields", "integer"};
+  const auto text = [](std::string_view known) { return known.empty() ? Json(nullptr) : Json(known); };
+  const int32_t* id = decoded.name ? std::get_if<int32_t>(&*decoded.name) : nullptr;
+  // As text, so that 64-bit numbers survive a reader in JavaScript.
+  Json json = {{"by", ways[static_cast<size_t>(decoded.by)]},
+               {"json", text(decoded.json)},
+               {"schema_id", id != nullptr ? Json(*id) : Json(nullptr)},
+               {"schema_guid", text(decoded.name && id == nullptr ? schema::to_text(*decoded.name) : "")},
+               {"schema_type", text(decoded.type ? schema::name_of(*decoded.type) : "")},
+               {"error", text(decoded.why_not)}};
+  if (is_cut) json["cut"] = true;
+  return json;
+}
+
+// The decoder's JSON goes into the line as it is.
+void append_decoded(std::string_view name, const std::optional<Field>& field, std::string& line) {
+  if (!field || !field->decoded || !field->decoded->name) return;
+  const schema::Decoded& decoded = *field->decoded;
+  const std::string_view quote = std::holds_alternative<int32_t>(*decoded.name) ? "" : "\"";
+  line += fmt::format(R"(,"{0}_schema":{1}{2}{1})", name, quote, schema::to_text(*decoded.name));
+  if (decoded.by == schema::Decoded::By::kSchema) line += fmt::format(R"(,"{}_json":{})", name, decoded.json);
+}
+
+void set_decoded(std::optional<schema::Decoded> decoded, Extent extent, std::optional<Field>& field) {
+  if (!decoded || !field) return;
+  field->is_decoded_cut = extent == Extent::kPreview && decoded->json.size() > kPreviewBytes;
+  if (field->is_decoded_cut) {
+    decoded->json.resize(beginning_of(decoded->json, kPreviewBytes).size());
+    decoded->json.shrink_to_fit();
+  }
+  field->decoded = std::move(decoded);
+}
+
 Json field_json(const std::optional<Field>& field) {
   if (!field) return nullptr;
   Json json = {{"size", field->size}};
@@ -28,6 +62,7 @@ Json field_json(const std::optional<Field>& field) {
     json["base64"] = to_base64(field->bytes);
   }
   if (field->bytes.size() < field->size) json["cut"] = true;
+  if (field->decoded) json["decoded"] = decoded_json(*field->decoded, field->is_decoded_cut);
   return json;
 }
 
@@ -110,7 +145,9 @@ Status take_line_headers(nlohmann::json headers, Record& record) {
 }  // namespace
 
 size_t Record::memory() const {
-  const auto of = [](const std::optional<Field>& field) { return field ? field->bytes.size() : 0; };
+  const auto of = [](const std::optional<Field>& field) {
+    return field ? field->bytes.size() + (field->decoded ? field->decoded->json.size() : 0) : 0;
+  };
   size_t bytes = sizeof(Record) + of(key) + of(value) + headers.size() * sizeof(headers.front());
   for (const auto& [name, content] : headers) bytes += name.bytes.size() + of(content);
   return bytes;
@@ -141,6 +178,20 @@ Record copy_record(const wire::RecordView& view, Extent extent) {
   return record;
 }
 
+void decode_record(const wire::RecordView& view, Extent extent, std::string_view topic,
+                   schema::Catalog* catalog, Record& record) {
+  for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue}) {
+    if (extent == Extent::kPreview || schema::unframe(view, part))
+      set_decoded(schema::decode(view, part, topic, catalog), extent,
+                  part == schema::Part::kKey ? record.key : record.value);
+  }
+  if (extent == Extent::kWhole) return;
+  for (auto& [name, value] : record.headers) {
+    if (value && value->bytes.size() == value->size)
+      set_decoded(schema::decode({name.bytes, as_bytes(value->bytes)}), extent, value);
+  }
+}
+
 Json to_json(const Record& record) {
   Json headers = Json::array();
   for (const auto& [key, value] : record.headers)
@@ -164,7 +215,11 @@ std::string to_json_line(std::string_view topic, const Record& record) {
     put_whole_field(header, "name", &name);
     put_whole_field(header, "value", pointer_to(value));
   }
-  return json_text(json) + '\n';
+  std::string line = json_text(json);
+  line.pop_back();
+  append_decoded("key", record.key, line);
+  append_decoded("value", record.value, line);
+  return line + "}\n";
 }
 
 // Other JSON must not pass for a tombstone.
@@ -185,6 +240,7 @@ Result<RecordOfTopic> from_json_line(std::string_view line) {
   TRIBUTARY_ASSIGN(record.key, members.take_field("key"));
   TRIBUTARY_ASSIGN(record.value, members.take_field("value"));
   TRIBUTARY_TRY(take_line_headers(members.take("headers"), record));
+  for (const char* decoded : {"key_schema", "key_json", "value_schema", "value_json"}) members.take(decoded);
   TRIBUTARY_TRY(members.finish());
   return RecordOfTopic{topic ? topic->bytes : "", std::move(record)};
 }

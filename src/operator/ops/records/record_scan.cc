@@ -18,8 +18,9 @@ constexpr Offset kLongestStride = Offset{1} << 50;
 }  // namespace
 
 RecordScan::RecordScan(const SearchOptions& options, const link::Filter* filter,
-                       const std::vector<ScanRange>& ranges, const link::TimeSpan& times)
-    : options_(options), filter_(filter), times_(times) {
+                       const std::vector<ScanRange>& ranges, const link::TimeSpan& times,
+                       schema::Catalog* catalog)
+    : options_(options), filter_(filter), times_(times), schemas_{catalog, options.topic} {
   for (const ScanRange& range : ranges) {
     TRIBUTARY_ASSERT(range.is_known() && range.from <= range.until, "a range of a scan is not valid");
     parts_.push_back({.range = range, .max_bytes = kFirstFetchBytes, .stride = options.limit});
@@ -157,7 +158,8 @@ Status RecordScan::scan_batch(Part& part, const wire::BatchView& batch, Offset f
         !times_.contains(timestamp) ? link::Verdict::kDrop
         : filter_ == nullptr
             ? link::Verdict::kKeep
-            : filter_->evaluate({&view, timestamp, part.range.partition, offset, plain}, scratch_);
+            : filter_->evaluate({&view, timestamp, part.range.partition, offset, plain, schemas_}, scratch_);
+    if (verdict == link::Verdict::kUndecided) return tl::unexpected(scratch_.why_undecided());
     if (verdict == link::Verdict::kKeep && !take(part, view, offset, timestamp)) {
       stand_at(part, offset, timestamp);
       return {};
@@ -181,7 +183,9 @@ bool RecordScan::take(Part& part, const wire::RecordView& view, Offset offset, T
     return !has_too_many_groups_;
   }
   if (!make_room(part, timestamp)) return false;
-  Record record = copy_record(view, options_.mode == SearchMode::kWhole ? Extent::kWhole : Extent::kPreview);
+  const Extent extent = options_.mode == SearchMode::kWhole ? Extent::kWhole : Extent::kPreview;
+  Record record = copy_record(view, extent);
+  decode_record(view, extent, schemas_.topic, schemas_.catalog, record);
   record.partition = part.range.partition;
   record.offset = offset;
   record.timestamp = timestamp;

@@ -29,9 +29,9 @@ struct ScanSource {
 
 class RecordScan {
  public:
-  // `filter` may be null. The ranges must be known. Records outside `times` do not match.
+  // `filter` and `catalog` may be null. The ranges must be known. Records outside `times` do not match.
   RecordScan(const SearchOptions& options, const link::Filter* filter, const std::vector<ScanRange>& ranges,
-             const link::TimeSpan& times = {});
+             const link::TimeSpan& times = {}, schema::Catalog* catalog = nullptr);
 
   // Fills all but `remaining` and the cursor. Runs once.
   SearchResult run(const ScanSource& source);
@@ -69,6 +69,7 @@ class RecordScan {
   const SearchOptions& options_;
   const link::Filter* filter_;
   const link::TimeSpan times_;
+  const link::TopicSchemas schemas_;
   link::Filter::Scratch scratch_;
   std::vector<uint8_t> inflated_;
   std::vector<wire::RecordView> views_;

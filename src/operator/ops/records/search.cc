@@ -120,10 +120,10 @@ class Search {
     }
   }
 
-  SearchResult scan(const link::Filter* filter) {
+  SearchResult scan(const link::Filter* filter, schema::Catalog& catalog) {
     std::vector<ScanRange> known;
     std::ranges::copy_if(cursor_.ranges, std::back_inserter(known), &ScanRange::is_known);
-    RecordScan scan(options_, filter, known, cursor_.times);
+    RecordScan scan(options_, filter, known, cursor_.times, &catalog);
     const Deadline end = std::chrono::steady_clock::now() + kScanTime;
     SearchResult result = scan.run({[&](auto... arguments) { return leaders_.fetch(arguments...); },
                                     [&] { return std::chrono::steady_clock::now() < end; }});
@@ -223,7 +223,7 @@ Result<SearchResult> search_records(Session& session, const SearchOptions& optio
   } else {
     search.find_ranges();
   }
-  SearchResult result = search.scan(filter ? &filter->filter : nullptr);
+  SearchResult result = search.scan(filter ? &filter->filter : nullptr, session.catalog());
   if (filter) result.filter = std::move(filter->text);
   return result;
 }
