@@ -41,7 +41,7 @@ tributary_room(core/coordinator COLD LINKS tributary_wire rocksdb)
 tributary_room(core/group FOLDERS modern consumer streams LINKS tributary_coordinator)
 tributary_room(core/txn LINKS tributary_coordinator)
 tributary_room(core/formats COLD LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
-tributary_room(core/schema FOLDERS avro protobuf json store COLD_FOLDERS json store TOGETHER protobuf/.*
+tributary_room(core/schema FOLDERS avro protobuf json store rest COLD_FOLDERS json rest TOGETHER protobuf/.*
                LINKS tributary_formats tributary_crypto protobuf)
 tributary_room(core/link LINKS tributary_replica tributary_control tributary_schema simdjson nlohmann_json::nlohmann_json)
 tributary_room(core/declared COLD LINKS tributary_link tributary_crypto)
@@ -52,6 +52,7 @@ tributary_room(io/http COLD LINKS tributary_base curl nlohmann_json::nlohmann_js
 tributary_room(io/admin COLD LINKS tributary_transport tributary_http tributary_asio prometheus-cpp-core)
 tributary_room(io/sasl COLD LINKS tributary_config tributary_security tributary_crypto tributary_http gssapi_krb5 krb5)
 tributary_room(io/client LINKS tributary_transport tributary_sasl)
+tributary_room(io/registry COLD ALONE through_brokers LINKS tributary_client tributary_schema)
 tributary_room(io/net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 
 tributary_room(stores/cloud COLD LINKS tributary_http tributary_crypto nlohmann_json::nlohmann_json)
@@ -62,15 +63,16 @@ tributary_room(stores/hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_jso
 tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
 
 tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators groups transactions replication activity
-                              links archive declarations api
+                              schemas links archive declarations api
                LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin
-                     tributary_net tributary_declared tributary_reports
+                     tributary_net tributary_declared tributary_reports tributary_registry
                TOGETHER api/fetch.* api/group.* api/list.* api/offset.*
                COLD_FOLDERS archive cluster controller declarations health partitions links security)
 
 tributary_room(operator/platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)
 tributary_room(operator/ops COLD FOLDERS common cluster moves access transactions topics groups records schemas links platform archive activity
-               LINKS tributary_archive tributary_client tributary_declared tributary_platform tributary_reports nlohmann_json::nlohmann_json)
+               LINKS tributary_archive tributary_client tributary_declared tributary_platform tributary_reports tributary_registry
+                     nlohmann_json::nlohmann_json)
 tributary_room(operator/audit COLD LINKS tributary_ops)
 tributary_room(operator/web COLD LINKS tributary_ops tributary_admin)
 tributary_room(operator/cli COLD FOLDERS common cluster topics access links archive groups platform records schemas

@@ -9,6 +9,8 @@ NAME =
 SECONDS_EACH ?= 60
 SECURE_OPTION = $(if $(filter 1,$(SECURE)),--secure)
 CONFIG ?= config/laptop.yaml
+REGISTRY ?= $(if $(filter config/laptop.yaml,$(CONFIG)),127.0.0.1:8081)
+REGISTRY_OPTION = $(if $(REGISTRY),--set schema.registry.listen=$(REGISTRY))
 PREFIX ?= /usr/local
 IS_PLAIN = $(filter 0,$(OPTIMIZE))
 export ASAN_OPTIONS = detect_stack_use_after_return=1:strict_string_checks=1
@@ -20,10 +22,10 @@ help:
 
 ## Try it
 
-run: broker    ## build, start one broker with config/laptop.yaml and data in ./data; installs missing packages first
+run: broker    ## build, start one broker with config/laptop.yaml, data in ./data and schemas at REGISTRY (127.0.0.1:8081); installs missing packages first
 	@echo "The log line 'console:' has the address of the console. Ctrl-C stops the broker."
 	@echo "The command-line tool is built while the broker runs. A line will say when build/release/bin/tributary is ready."
-	@setpriv --pdeathsig TERM nice $(BUILD) --quiet tributary & exec build/release/bin/tributaryd --config $(CONFIG)
+	@setpriv --pdeathsig TERM nice $(BUILD) --quiet tributary & exec build/release/bin/tributaryd --config $(CONFIG) $(REGISTRY_OPTION)
 
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
 	@examples/three-brokers
@@ -103,9 +105,10 @@ suite: $(if $(NAME),build,tools)    ## the suite NAME, with OPTIONS for its prog
 	@set -f; tests/run $(NAME) -- $(OPTIONS)
 
 bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
-	@$(if $(filter security recover verify,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
+	@$(if $(filter security recover verify schemas,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out security,$(ROWS)),,tests/bench/security $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out verify,$(ROWS)),,tests/bench/verify $(OPTIONS))
+	@$(if $(filter-out schemas,$(ROWS)),,tests/bench/schemas $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out recover,$(ROWS)),,tests/bench/recover $(OPTIONS))
 
 tools:

@@ -31,7 +31,7 @@ void AdminAccess::follow(control::ImagePtr image) {
 }
 
 bool AdminAccess::allows(const security::Principal& principal, std::string_view host, AclOperation operation,
-                         std::string_view topic, bool only_by_name) const {
+                         std::string_view topic, bool only_by_name, bool is_asked) const {
   Lock lock(mutex_);
   const control::ImagePtr image = image_;
   lock.unlock();
@@ -40,13 +40,15 @@ bool AdminAccess::allows(const security::Principal& principal, std::string_view 
   const security::Caller caller{principal, security::address_text(address).value_or(address)};
   const auto api = operation == AclOperation::kWrite ? wire::ApiKey::kProduce : wire::ApiKey::kFetch;
   const AclResource resource = AclResource::topic(topic);
-  if (!only_by_name || !control_.authorizer)
-    return Access(control_, image.get(), caller, api).authorize(operation, resource);
+  if (!only_by_name || !control_.authorizer) {
+    const Access access(control_, image.get(), caller, api);
+    return is_asked ? access.authorize(operation, resource) : access.allows(operation, resource);
+  }
   const security::Rules* rules = image ? &image->rules() : nullptr;
   security::Decision decision = control_.authorizer->decide_by_rules(rules, caller, operation, resource);
   if (decision.allowed && rules != nullptr && has_own_rule(*rules, caller, operation, topic)) return true;
   if (decision.allowed) decision = {};
-  control_.audit.note_decision({caller, api, operation, resource}, decision);
+  if (is_asked) control_.audit.note_decision({caller, api, operation, resource}, decision);
   return false;
 }
 

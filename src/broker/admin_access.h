@@ -11,8 +11,9 @@ class AdminAccess {
   explicit AdminAccess(AccessControl& control) : control_(control) {}
 
   void follow(control::ImagePtr image);
+  // With `is_asked`, a denial is counted and goes to the audit log.
   bool allows(const security::Principal& principal, std::string_view host, AclOperation operation,
-              std::string_view topic, bool only_by_name) const;
+              std::string_view topic, bool only_by_name, bool is_asked = true) const;
 
  private:
   AccessControl& control_;

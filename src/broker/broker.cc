@@ -90,6 +90,7 @@ Status Broker::Impl::open_services() {
       }));
   if (!services.partitions.cleaner->checkpoints().knows_all()) TRIBUTARY_TRY(services.coordinators.give_up());
   services.transactions.open(directories.metadata_id);
+  services.schemas.open();
   services.links.start();
   return services.archive.open(options);
 }
@@ -98,6 +99,7 @@ Status Broker::Impl::start_services(const control::ImagePtr& image) {
   TRIBUTARY_TRY(services.partitions.start(image));
   services.archive.start(*image);
   services.declarations.start(options.declarations, image);
+  services.schemas.follow(image);
   admin_access.follow(image);
   if (!config::has_role(values, "broker")) find_stranded_replicas(*image, node.node_id, node.problems);
   services.cluster.follow([this](const control::ImagePtr& next) { follow(next); });
@@ -118,6 +120,7 @@ Status Broker::Impl::begin_serving() {
   cluster.wait_until_reached();
   TRIBUTARY_TRY(cluster.wait_until_running());
   services.transactions.start();
+  services.schemas.start(listeners.own_address());
   listeners.log();
   catch_up.begin(config::has_role(values, "controller"));
   return {};
@@ -140,6 +143,7 @@ Status Broker::stop() {
   if (std::exchange(impl.stopped, true)) return {};
   services.partitions.start_cancelled = true;
   const bool served = state_.exchange(BrokerState::kStopping) == BrokerState::kServing;
+  services.schemas.stop();
   if (served) {
     services.cluster.leave();
     services.controller.hand_over();
@@ -190,6 +194,7 @@ Status Broker::Impl::close_logs(bool served) {
 
 void Broker::Impl::follow(const control::ImagePtr& image) {
   admin_access.follow(image);
+  services.schemas.follow(image);
   services.partitions.follow(image);
   services.links.agents->reconfigure(image);
   services.declarations.follow(image);

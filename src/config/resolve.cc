@@ -93,11 +93,11 @@ class Checks {
   }
 
   void check_admin() {
-    const std::string address = values_.get_string("admin.listen");
-    if (address.empty()) return;
-    const auto parsed = parse_listener("admin.listen", "ADMIN://" + address);
-    require(parsed.has_value(), "admin.listen",
-            fmt::format("admin.listen: expected host:port, got \"{}\"", address));
+    for (const char* setting : {"admin.listen", "schema.registry.listen"}) {
+      const std::string address = values_.get_string(setting);
+      require(address.empty() || parse_listener(setting, "ADMIN://" + address).has_value(), setting,
+              fmt::format("{}: expected host:port, got \"{}\"", setting, address));
+    }
   }
 
   // An operator who names topics for the archive expects them to be stored, so a store must be set.

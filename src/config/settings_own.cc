@@ -23,6 +23,20 @@ constexpr Setting kRows[] = {
     {.name = "admin.listen", .type = kString, .default_value = "127.0.0.1:9644", .own = true, .listed = false,
      .doc = "Address of the HTTP server for the console, health, metrics and the HTTP API, as host:port. An empty "
             "value disables it."},
+    {.name = "schema.registry.listen", .type = kString, .default_value = "", .own = true, .listed = false,
+     .doc = "Address of the schema registry's REST API, as host:port; the usual port is 8081. It has the TLS and "
+            "the logins of the admin port. Set it on all nodes. Empty: the registry is off."},
+    {.name = "schema.registry.id.range", .type = kInt, .default_value = "0", .allowed = "[0,20]", .own = true,
+     .listed = false,
+     .doc = "New schemas get ids above this number times 100 million. Give clusters that links connect different "
+            "numbers."},
+    {.name = "schema.registry.users", .type = kPassword, .reloadable = true, .own = true, .listed = false,
+     .doc = "Users who may log in to the schema registry but not to the admin port, as NAME:PASSWORD, separated by "
+            "blanks or lines. Only access rules limit them."},
+    {.name = "schema.registry.anonymous.role", .type = kString, .allowed = "none|view|operate", .reloadable = true,
+     .own = true, .listed = false,
+     .doc = "What the schema registry allows without a login, from any machine. By default the same as the admin "
+            "port, or nothing if `schema.registry.users` is set."},
     {.name = "admin.oidc.ca.file", .type = kString, .default_value = "",
      .reloadable = true, .own = true, .listed = false,
      .doc = "PEM file with the authorities of the console's identity provider, in place of the system's."},
@@ -277,6 +291,9 @@ constexpr Setting kRows[] = {
      .doc = "Folders of the hourly files: `camus` is TOPIC/hourly/YYYY/MM/dd/HH, `hive` is TOPIC/dt=YYYY-MM-dd/hr=HH."},
     {.name = "tributary.archive.hourly.prefix", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "What the names of hourly files begin with. By default `hourly/CLUSTER-ID/`."},
+    {.name = "tributary.archive.hourly.registered.schemas", .type = kBoolean, .default_value = "true", .own = true,
+     .listed = false,
+     .doc = "With the schema registry on, values with a schema id become typed fields in hourly files."},
     {.name = "tributary.archive.hourly.schema.dir", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Directory with Avro schemas. The JSON values of a topic with a file TOPIC.avsc become typed fields."},
     {.name = "tributary.archive.hourly.threads", .type = kInt, .default_value = "4", .allowed = "[1,100]", .own = true,

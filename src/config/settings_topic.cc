@@ -125,6 +125,12 @@ constexpr TopicSetting kRows[] = {
     {.name = "retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "604800000",
      .allowed = "[-1,]", .synonyms = kRetentionMs,
      .doc = "Age at which segments are deleted; -1 means never."},
+    {.name = "schema.validation.key", .type = kString, .default_value = "none", .allowed = "none|registered|subject",
+     .listed = false, .doc = "Like `schema.validation.value`, for keys and the subject TOPIC-key."},
+    {.name = "schema.validation.value", .type = kString, .default_value = "none", .allowed = "none|registered|subject",
+     .listed = false,
+     .doc = "Refuses values that do not name a `registered` schema, or one of the `subject` TOPIC-value. Null passes. "
+            "Only Tributary has it, and only brokers with `schema.registry.listen` check it."},
     {.name = "segment.bytes", .type = kInt, .unit = kBytes, .default_value = "1073741824",
      .allowed = "[1048576,]", .synonyms = kSegmentBytes,
      .doc = "Maximum size of a segment."},

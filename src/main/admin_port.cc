@@ -39,6 +39,7 @@ bool protects_kafka_ports(const config::Values& values) {
 std::string doubt_about_admin_port(const config::Values& values, const admin::Access& access, bool has_tls) {
   const std::string address = values.get_string("admin.listen");
   const bool is_local = is_loopback(split_address(address).host);
+  if (address.empty()) return {};
   if (access.anonymous_role() == admin::Role::kOperate && (!is_local || protects_kafka_ports(values)))
     return fmt::format(
         "the admin port has no authentication: everyone who can reach {} can remove brokers and change "
@@ -47,6 +48,20 @@ std::string doubt_about_admin_port(const config::Values& values, const admin::Ac
         address);
   if (access.has_users() && !has_tls && !is_local)
     return "passwords of the admin port cross the network in plaintext; set admin.ssl.keystore.location";
+  return {};
+}
+
+std::string doubt_about_registry(const config::Values& values, const admin::Access& access, bool has_tls) {
+  const std::string address = registry_address(values);
+  if (address.empty() || is_loopback(split_address(address).host)) return {};
+  if (access.anonymous_programs_role() == admin::Role::kOperate &&
+      values.get_string("authorizer.class.name").empty() && !values.is_set("schema.registry.anonymous.role"))
+    return fmt::format(
+        "the schema registry has no authentication: everyone who can reach {} can delete schemas; set "
+        "schema.registry.users",
+        address);
+  if ((access.has_users() || access.has_programs()) && !has_tls)
+    return "passwords of the schema registry cross the network in plaintext; set admin.ssl.keystore.location";
   return {};
 }
 
@@ -75,9 +90,8 @@ std::vector<std::string> names_of_this_node(const config::Values& values) {
   return names;
 }
 
-std::string caller_of(const admin::HttpRequest& request) {
-  return fmt::format("{} from {}", request.caller.user.empty() ? "ANONYMOUS" : request.caller.user,
-                     request.peer);
+std::string caller_of(const admin::Caller& caller, const admin::HttpRequest& request) {
+  return fmt::format("{} from {}", caller.user.empty() ? "ANONYMOUS" : caller.user, request.peer);
 }
 
 // It stands for a - in the path. The rest of a query may have a secret by mistake.
@@ -106,9 +120,10 @@ void audit(const std::string& text) {
 admin::HttpResponse run_and_log(const admin::HttpServer::Handler& handler,
                                 const admin::HttpRequest& request) {
   if (!admin::is_change(request)) return handler(request);
-  audit(fmt::format("{} asks for {}", caller_of(request), summary_of(request)));
+  audit(fmt::format("{} asks for {}", caller_of(request.caller, request), summary_of(request)));
   admin::HttpResponse response = handler(request);
-  audit(fmt::format("{} of {} ended with {}", summary_of(request), caller_of(request), response.status));
+  audit(fmt::format("{} of {} ended with {}", summary_of(request), caller_of(request.caller, request),
+                    response.status));
   return response;
 }
 
@@ -116,7 +131,7 @@ admin::HttpResponse run_and_log(const admin::HttpServer::Handler& handler,
 
 void check_admin_port(config::LoadResult& loaded) {
   const config::Values& values = loaded.values;
-  if (values.get_string("admin.listen").empty()) return;
+  if (values.get_string("admin.listen").empty() && registry_address(values).empty()) return;
   const auto access = admin::Access::from(values, {});
   const auto tls = tls_of_admin_port(values);
   if (!access) loaded.errors.push_back({"admin port", access.error().message});
@@ -125,8 +140,9 @@ void check_admin_port(config::LoadResult& loaded) {
   if (const auto sign_on = web::SingleSignOn::from(values, clock, nullptr); !sign_on)
     loaded.errors.push_back({"admin port", sign_on.error().message});
   if (!access || !tls) return;
-  if (std::string doubt = doubt_about_admin_port(values, *access, *tls != nullptr); !doubt.empty())
-    loaded.warnings.push_back(std::move(doubt));
+  for (const std::string& doubt : {doubt_about_admin_port(values, *access, *tls != nullptr),
+                                   doubt_about_registry(values, *access, *tls != nullptr)})
+    if (!doubt.empty()) loaded.warnings.push_back(doubt);
 }
 
 AdminPort::AdminPort(broker::Broker& broker, const Clock& clock, const config::Values& values)
@@ -161,8 +177,8 @@ std::shared_ptr<const AdminPort::Logins> AdminPort::logins() const {
 }
 
 Status AdminPort::start(const config::Values& values) {
-  const std::string address = values.get_string("admin.listen");
-  if (address.empty()) return {};
+  const std::string address = values.get_string("admin.listen"), for_schemas = registry_address(values);
+  if (address.empty() && for_schemas.empty()) return {};
   own_names_ = names_of_this_node(values);
   TRIBUTARY_ASSIGN(const auto first, read_logins(values));
   {
@@ -174,21 +190,35 @@ Status AdminPort::start(const config::Values& values) {
         "admin port: only the probes answer, because admin.users.view and admin.users.operate name no user");
   TRIBUTARY_ASSIGN(const auto tls, tls_of_admin_port(values));
   if (tls) broker_.watch_certificates(tls);
-  http_.use_tls(tls, [this](const std::string& peer, const Error& error) {
-    ++failed_handshakes_;
-    log_refusal(peer, error.message);
-  });
-  TRIBUTARY_TRY(http_.start(address));
-  spdlog::info("admin port: listening on {}{}", listening_address(split_address(address).host, http_.port()),
-               tls ? " with TLS" : "");
+  if (!for_schemas.empty()) {
+    registry_.emplace(broker_, [this](const auto& request) {
+      return noted(logins()->access.judge_program(request), request);
+    });
+    TRIBUTARY_TRY(listen(registry_->http, "schema registry", "schema.registry.listen", for_schemas, tls));
+  }
+  if (address.empty()) return {};
+  TRIBUTARY_TRY(listen(http_, "admin port", "admin.listen", address, tls));
   const std::string_view host = split_address(address).host;
   spdlog::info("console: {}://{}/", tls ? "https" : "http",
                join_address(is_every_interface(host) ? "localhost" : host, http_.port()));
   return {};
 }
 
+Status AdminPort::listen(admin::HttpServer& server, std::string_view name, const std::string& setting,
+                         const std::string& address, const std::shared_ptr<transport::ReloadableTls>& tls) {
+  server.use_tls(tls, [this](const std::string& peer, const Error& error) {
+    ++failed_handshakes_;
+    log_refusal(peer, error.message);
+  });
+  TRIBUTARY_TRY(server.start(address, setting));
+  spdlog::info("{}: listening on {}{}", name, listening_address(split_address(address).host, server.port()),
+               tls ? " with TLS" : "");
+  return {};
+}
+
 void AdminPort::stop() {
   stops_ = true;
+  registry_.reset();
   http_.stop();
 }
 
@@ -203,13 +233,19 @@ void AdminPort::reload(const config::Values& values) {
 
 std::optional<admin::HttpResponse> AdminPort::guard(admin::HttpRequest& request) {
   const auto now = logins();
-  const admin::Verdict verdict =
-      now->access.judge(request, now->sign_on ? now->sign_on->session_of(request) : std::nullopt);
+  const admin::Verdict verdict = noted(
+      now->access.judge(request, now->sign_on ? now->sign_on->session_of(request) : std::nullopt), request);
   request.caller = verdict.caller;
   if (!verdict.refusal) return std::nullopt;
-  ++refused_.at(static_cast<size_t>(verdict.refusal->kind));
-  log_refusal(caller_of(request), fmt::format("{}: {}", summary_of(request), verdict.refusal->why));
   return now->access.response_to(request, *verdict.refusal);
+}
+
+admin::Verdict AdminPort::noted(admin::Verdict verdict, const admin::HttpRequest& request) {
+  if (!verdict.refusal) return verdict;
+  ++refused_.at(static_cast<size_t>(verdict.refusal->kind));
+  log_refusal(caller_of(verdict.caller, request),
+              fmt::format("{}: {}", summary_of(request), verdict.refusal->why));
+  return verdict;
 }
 
 admin::HttpResponse AdminPort::sign_on(const admin::HttpRequest& request) {

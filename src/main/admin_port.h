@@ -1,11 +1,12 @@
-// The admin port of the daemon: its TLS, its logins, and the log of changes and refusals. Main's thread calls
-// all methods.
+// The admin port of the daemon: its TLS, its logins, and the log of changes and refusals. The port of the
+// schema registry shares them. Main's thread calls all methods.
 #pragma once
 #include <array>
 #include <atomic>
 #include <memory>
 
 #include "own_node.h"
+#include "registry_port.h"
 #include "tributary/admin/access.h"
 #include "tributary/admin/http_server.h"
 #include "tributary/base/clock.h"
@@ -23,7 +24,7 @@ class AdminPort {
  public:
   AdminPort(broker::Broker& broker, const Clock& clock, const config::Values& values);
 
-  // Does nothing if admin.listen is empty. The values have passed check_admin_port().
+  // Opens the ports that the values name. The values have passed check_admin_port().
   Status start(const config::Values& values);
   // Takes over the users, the single sign-on and the host names.
   void reload(const config::Values& values);
@@ -36,11 +37,14 @@ class AdminPort {
   };
 
   Result<std::shared_ptr<const Logins>> read_logins(const config::Values& values) const;
+  Status listen(admin::HttpServer& server, std::string_view name, const std::string& setting,
+                const std::string& address, const std::shared_ptr<transport::ReloadableTls>& tls);
   // These run on the server's thread.
   std::optional<admin::HttpResponse> guard(admin::HttpRequest& request);
   std::string metrics() const;
   // These run on any thread.
   std::shared_ptr<const Logins> logins() const;
+  admin::Verdict noted(admin::Verdict verdict, const admin::HttpRequest& request);
   admin::HttpResponse sign_on(const admin::HttpRequest& request);
   void log_refusal(std::string_view peer, std::string_view why);
 
@@ -51,12 +55,14 @@ class AdminPort {
   std::vector<std::string> own_names_;
   mutable Mutex mutex_;
   std::shared_ptr<const Logins> logins_ GUARDED_BY(mutex_);
-  std::array<uint64_t, 6> refused_{};  // by Refusal::Kind
-  uint64_t failed_handshakes_ = 0;
+  std::array<std::atomic<uint64_t>, 6> refused_{};  // by Refusal::Kind
+  std::atomic<uint64_t> failed_handshakes_ = 0;
   std::atomic<uint64_t> failed_sign_ons_ = 0;
   std::atomic<int64_t> quiet_until_ns_ = 0;
   std::atomic<bool> stops_ = false;
-  admin::HttpServer http_;  // the last member, so that it stops first
+  // The last members, so that they stop first.
+  std::optional<RegistryPort> registry_;
+  admin::HttpServer http_;
 };
 
 }  // namespace tributary

@@ -4,7 +4,7 @@
     metrics.py            fails if the page differs from real scrapes, or if no scrape has a metric that the sources name
     metrics.py --write    writes the page
 
-The scrapes come from scenarios of daemon_sim, and from one real daemon with SASL and a quota.
+The scrapes come from scenarios of daemon_sim, and from one real daemon with SASL, a quota and a schema registry.
 """
 import difflib
 import json
@@ -52,10 +52,11 @@ def free_ports(count: int) -> list[int]:
 
 
 def real_scrape(work: pathlib.Path) -> str:
-    plain, closed, admin = (f"127.0.0.1:{port}" for port in free_ports(3))
+    plain, closed, admin, schemas = (f"127.0.0.1:{port}" for port in free_ports(4))
     (work / "keys").write_text('{"keys": []}')
     settings = {
         "log.dirs": work / "data", "listeners": f"PLAINTEXT://{plain},SASL_PLAINTEXT://{closed}", "admin.listen": admin,
+        "schema.registry.listen": schemas,
         "sasl.enabled.mechanisms": "OAUTHBEARER", "sasl.oauthbearer.jwks.endpoint.url": (work / "keys").as_uri(),
         "sasl.oauthbearer.expected.issuer": "issuer", "sasl.oauthbearer.expected.audience": "kafka",
         "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config":

@@ -39,11 +39,15 @@ class Access {
 
   // `session` is that of the request's cookie.
   Verdict judge(const HttpRequest& request, const std::optional<SignedOn>& session = {}) const;
+  // For the port of the schema registry. It serves programs on any machine, and no web pages.
+  Verdict judge_program(const HttpRequest& request) const;
   // Also tells the console how it can log in.
   HttpResponse response_to(const HttpRequest& request, const Refusal& refusal) const;
 
   Role anonymous_role() const { return anonymous_; }
+  Role anonymous_programs_role() const { return anonymous_programs_; }
   bool has_users() const { return !users_.empty(); }
+  bool has_programs() const { return !programs_.empty(); }
   std::vector<std::string> logins() const;  // see Caller
 
  private:
@@ -53,16 +57,18 @@ class Access {
     Role role;
   };
 
-  Status add_users(const config::Values& values, std::string_view setting, Role role);
-  const User* find_user(std::string_view authorization) const;
+  static Status add_users(const config::Values& values, std::string_view setting, Role role,
+                          std::vector<User>& users);
+  static const User* find_user(const std::vector<User>& users, std::string_view authorization);
   bool is_own_host(std::string_view header) const;
   bool is_from_another_page(const HttpRequest& request) const;
   Verdict judge_anonymous(const HttpRequest& request, Role needed) const;
+  Verdict judge_password(std::string_view authorization, Role needed) const;
   Verdict judge_user(const std::string& name, Role role, Role needed) const;
   Caller caller_with(std::string user, Role role) const;
 
-  std::vector<User> users_;
-  Role anonymous_ = Role::kNone;
+  std::vector<User> users_, programs_;
+  Role anonymous_ = Role::kNone, anonymous_programs_ = Role::kNone;
   bool trusts_remote_ = false;
   bool signs_on_ = false;
   std::optional<Role> reads_records_;  // the lowest role that does; null: none

@@ -63,6 +63,7 @@ enum class Lane : uint8_t {
 struct Treatment {
   Lane lane = Lane::kInOrder;
   size_t body_limit = 1 << 20;
+  size_t most_waiting = 64;  // it is refused if its lane has so many requests
 };
 
 class HttpServer {
@@ -86,8 +87,8 @@ class HttpServer {
   // Null means plaintext.
   void use_tls(std::shared_ptr<const transport::TlsServer> tls, HandshakeFailed on_failure);
   // `address` is "host:port"; port 0 picks a free one. Fails if the port cannot be bound, with
-  // kInvalidArgument if another attempt fails the same way.
-  Status start(const std::string& address);
+  // kInvalidArgument if another attempt fails the same way. The error names `setting`.
+  Status start(const std::string& address, const std::string& setting = "admin.listen");
   uint16_t port() const;
   void stop();
 

@@ -13,6 +13,7 @@
 #include "tributary/config/load.h"
 #include "tributary/config/machine.h"
 #include "tributary/config/values.h"
+#include "tributary/schema/service.h"
 #include "tributary/security/principal.h"
 #include "tributary/security/rule.h"
 #include "tributary/storage/file_system.h"
@@ -107,6 +108,19 @@ class Broker {
   // With `only_by_name`, nothing allows it but a rule that names this principal.
   bool allows(const security::Principal& principal, std::string_view host, security::AclOperation operation,
               std::string_view topic, bool only_by_name) const;
+
+  // A user of the schema registry's port.
+  struct RegistryCaller {
+    security::Principal principal;
+    std::string_view host;
+    bool may_operate =
+        false;  // otherwise it only reads, or with an authorizer does what rules with its name allow
+  };
+  // Blocks for up to ten seconds. Any thread.
+  schema::Reply call_registry(const schema::Call& call, const RegistryCaller& caller) const;
+  // Returns null if the reply would have to wait.
+  std::optional<schema::Reply> call_registry_at_once(const schema::Call& call,
+                                                     const RegistryCaller& caller) const;
 
  private:
   struct Impl;

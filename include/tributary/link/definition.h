@@ -116,6 +116,7 @@ struct LinkDefinition {
   std::string credentials;             // their name in the brokers' files; empty: plaintext
   std::string client_rack;
   bool paused = false;
+  bool schemas = true;               // copies the source's _schemas, if this cluster has a registry
   int connections = 4;               // to each source broker, per copying thread
   int64_t max_bytes_per_second = 0;  // per broker of this cluster; 0: no limit
   int32_t fetch_max_bytes = 16 << 20;
@@ -137,6 +138,14 @@ std::string to_json(const LinkDefinition& link);
 // list.
 bool is_deleted(std::string_view json);
 bool hides(std::string_view deleted, std::string_view definition);
+
+// Brokers with a schema registry add this flow to each link that goes on for ever. It gathers and does not
+// mirror, so its topic keeps what the source has deleted or lost, and no promotion ends it.
+inline constexpr std::string_view kSchemasFlow = "@schemas";
+void add_schemas_flow(LinkDefinition& link);
+inline bool has_schemas_flow(const LinkDefinition& link) {
+  return !link.flows.empty() && link.flows.back().name == kSchemasFlow;
+}
 
 // In a flow's "into", this stands for the name of the source's topic.
 inline constexpr std::string_view kTopicMark = "{topic}";

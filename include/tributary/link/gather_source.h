@@ -86,6 +86,8 @@ class GatherSource final : public SourceTarget {
     std::vector<std::string> origins;     // clusters that all its records passed through
     LeaderEpoch leader = kNoLeaderEpoch;  // see MirrorPartition
     std::vector<AncestorEnd> ancestors = {};
+    schema::Catalog* catalog = nullptr;  // for the filter; it must not wait
+    std::string topic_in_catalog = {};   // the source's topic, in the context of its link
   };
   void know(Knowledge known);
   Offset next() const override { return next_; }

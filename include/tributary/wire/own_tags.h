@@ -67,6 +67,12 @@ inline constexpr uint32_t kTombstonesTag = 10'110;
 inline constexpr uint32_t kDeletedTag = 10'112;
 // For a partition in AlterPartition, without a value: the leader has emptied its log, and needs a new epoch.
 inline constexpr uint32_t kNewEpochTag = 10'111;
+// For a partition in Produce, an int64: append the batch only if it gets this offset. The batch has a base
+// offset other than 0, so brokers that do not know the tag refuse it.
+inline constexpr uint32_t kOnlyAtOffsetTag = 10'120;
+// In DescribeConfigs, a call of the schema registry, and its reply in the response
+// (registry/through_brokers.h).
+inline constexpr uint32_t kSchemaCallTag = 10'121;
 
 inline std::optional<ByteView> find_own_tag(const UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

@@ -3,6 +3,7 @@
 #include "api/creation_faults.h"
 #include "api/refused_batches.h"
 #include "api/validation_queue.h"
+#include "schemas/schema_demands.h"
 #include "shard/node.h"
 
 namespace tributary::broker {
@@ -16,6 +17,7 @@ struct ProduceState {
   RefusedBatches refused_at_connection;
   RefusedBatches refused_at_partition;
   ValidationQueue validations;
+  SchemaDemands schema_demands = {};
 };
 
 struct ApiService {

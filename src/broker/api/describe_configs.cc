@@ -3,6 +3,7 @@
 #include "api/handlers.h"
 #include "api/report_table.h"
 #include "api/services.h"
+#include "schemas/schema_calls.h"
 #include "security/denied_items.h"
 #include "shard/audit_log.h"
 #include "shard/health_report.h"
@@ -142,6 +143,7 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
 }  // namespace
 
 void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message) {
+  if (answer_schema_call(request->services().schemas, request, message.unknown_tags)) return;
   auto denied = take_denied(request->access(), message, request->arena());
   take_denied_reports(*request, message, denied);
   const NodeId self = request->node().node_id;

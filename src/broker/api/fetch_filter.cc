@@ -14,11 +14,12 @@ Result<std::shared_ptr<const FetchFilter>> FetchFilter::compile(std::string_view
 }
 
 FetchFilter::Outcome FetchFilter::apply(ByteView batches, int32_t partition, size_t inflated_limit,
-                                        FilterProbe& probe) const {
+                                        link::TopicSchemas schemas, FilterProbe& probe) const {
   thread_local link::RecordSelector selector;
   const auto begun = steady_clock::now();
   Outcome left;
-  left.kept = link::filter_batches(batches, filter_, partition, inflated_limit, selector, left.batches);
+  left.kept =
+      link::filter_batches(batches, filter_, partition, inflated_limit, selector, left.batches, schemas);
   probe.scanned_bytes.add(batches.size());
   probe.kept_bytes.add(left.kept);
   probe.busy_ns.add(static_cast<uint64_t>(std::chrono::nanoseconds(steady_clock::now() - begun).count()));

@@ -21,7 +21,8 @@ class FetchFilter {
     std::vector<uint8_t> batches;
     size_t kept = 0;  // bytes of kept records; the rest only shows how far it was read
   };
-  Outcome apply(ByteView batches, int32_t partition, size_t inflated_limit, FilterProbe& probe) const;
+  Outcome apply(ByteView batches, int32_t partition, size_t inflated_limit, link::TopicSchemas schemas,
+                FilterProbe& probe) const;
 
  private:
   const std::string text_;

@@ -353,6 +353,7 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   }
   item.later = std::move(*plan);
   item.inflated_limit = partition.log().config().inflated_limit;
+  if (filter_) item.filtered_topic = partition.name().topic;
   // If the size is unknown, counts the full limit: the records are only read after this loop.
   bytes_left_ -= std::min(bytes_left_, size.value_or(item.limit));
   nothing_yet_ = false;
@@ -456,7 +457,8 @@ Result<size_t> FetchPart::take_filtered(Shard& here, FetchItem& item, size_t siz
   if (outcome.bytes == 0) return 0;
   const int64_t begun_ns = here.now_ns();
   const auto left = filter_->apply(buffer->bytes().first(outcome.bytes), item.of->key->partition,
-                                   item.inflated_limit, here.services().apis.fetch_sessions->filters());
+                                   item.inflated_limit, {here.node().schemas.known, item.filtered_topic},
+                                   here.services().apis.fetch_sessions->filters());
   scan_.bytes += outcome.bytes;
   scan_.ns += here.now_ns() - begun_ns;
   outcome.bytes = left.batches.size();

@@ -26,6 +26,7 @@ struct FetchItem {
   size_t limit = 0;                          // for the last read
   Offset bound = 0;                          // the end of what that read may see
   size_t inflated_limit = 0;                 // for a batch that is filtered
+  std::string filtered_topic = {};           // its name chooses among schemas
   bool has_old_records = false;              // below the log start, in the archive
 
   wire::FetchResponse::PartitionData take_answer(std::vector<net::FilePart>& files) {

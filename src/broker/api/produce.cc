@@ -13,6 +13,7 @@
 #include "transactions/shard_transactions.h"
 #include "tributary/base/countdown.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 namespace {
@@ -124,9 +125,32 @@ RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition,
 
 ProduceState& produce_state(Shard& shard) { return shard.services().apis.produce_states[shard.index()]; }
 
-bool needs_validation_pool(Shard& owner, const replica::Partition& partition, ByteView batch) {
-  return produce_state(owner).validations.has({partition.topic_id(), partition.name().partition}) ||
-         (partition.is_leader() && ValidationQueue::is_costly(batch, partition.log().config()));
+SchemaDemand* demand_of(Shard& owner, const replica::Partition& partition) {
+  registry::Registry* registry = owner.services().schemas.registry();
+  if (registry == nullptr) return nullptr;
+  return produce_state(owner).schema_demands.of(*registry, *owner.image(), partition.topic_id(),
+                                                partition.name().topic, owner.now_ns());
+}
+
+// Otherwise, if the topic demands a schema, this validates the batch: only that shows whether it has to wait.
+bool needs_validation_pool(Shard& owner, const replica::Partition& partition, MutableBytes batch,
+                           std::optional<storage::Validation>& validated) {
+  if (produce_state(owner).validations.has({partition.topic_id(), partition.name().partition}) ||
+      (partition.is_leader() && ValidationQueue::is_costly(batch, partition.log().config())))
+    return true;
+  SchemaDemand* demand = demand_of(owner, partition);
+  if (demand == nullptr) return false;
+  validated = demand->validate_at_once(batch, partition.log().config(), owner.node().clock.wall_ms());
+  return !validated;
+}
+
+// See kOnlyAtOffsetTag.
+std::optional<Offset> take_condition(const wire::ProduceRequest::PartitionProduceData& data,
+                                     MutableBytes batch) {
+  const auto tag = wire::find_own_tag(data.unknown_tags, wire::kOnlyAtOffsetTag);
+  if (!tag || tag->size() != sizeof(Offset)) return std::nullopt;
+  wire::stamp_base_offset(batch, 0);
+  return load_be<Offset>(tag->data());
 }
 
 // A broker that is cut off from the controllers may not be the leader any more. Its successor has a record
@@ -189,7 +213,7 @@ class ProduceOperation final : public replica::AppendObserver,
   RefusedBatches::Refusal check(const PartitionLocation& place,
                                 const wire::ProduceRequest::PartitionProduceData& data,
                                 const std::optional<SequenceRange>& range);
-  void append_later(const PartitionLocation& place, int32_t index, MutableBytes batch,
+  void append_later(const PartitionLocation& place, const wire::ProduceRequest::PartitionProduceData& data,
                     std::optional<SequenceRange> range, uint32_t slot);
   bool may_write_internal() const { return request_->client_id() == "__admin_client"; }
   void done_one();
@@ -226,6 +250,7 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
     bool may_write_internal;
     int16_t version;
     std::string transactional_id;  // of a transactional batch
+    std::optional<Offset> only_at;
   };
   LaterAppend(Request& request, Shard& owner, std::shared_ptr<ProduceOperation> operation, Order order)
       : home_(request.shard()),
@@ -239,7 +264,8 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
     ValidationQueue& queue = produce_state(owner_).validations;
     const ValidationQueue::Key key{order_.topic, order_.index};
     const replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
-    if (partition == nullptr ? !queue.has(key) : !needs_validation_pool(owner_, *partition, order_.batch))
+    if (partition == nullptr ? !queue.has(key)
+                             : !needs_validation_pool(owner_, *partition, order_.batch, validated_))
       return verify_and_stage();
     auto resume = [self = shared_from_this()](storage::Validation result) {
       self->validated_ = std::move(result);
@@ -248,7 +274,8 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
     if (partition == nullptr)
       return queue.add_refused(key, {owner_.why_absent(order_.topic, order_.index), {}, {}},
                                std::move(resume));
-    queue.add(key, order_.batch, partition->log().config(), owner_.node().clock.wall_ms(), std::move(resume));
+    queue.add(key, order_.batch, partition->log().config(), demand_of(owner_, *partition),
+              owner_.node().clock.wall_ms(), std::move(resume));
   }
 
  private:
@@ -259,6 +286,9 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
           replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
           if (partition == nullptr)
             return storage::AppendError{owner_.why_absent(order_.topic, order_.index), {}, {}};
+          if (order_.only_at && partition->is_leader() && partition->log().next_offset() != order_.only_at)
+            return storage::AppendError{
+                ErrorCode::kInvalidUpdateVersion, "The log ends at another offset", {}};
           return stage_batch(owner_, *partition, order_.batch, order_.acks, order_.may_write_internal,
                              shared_from_this(), order_.slot, std::move(validated_));
         });
@@ -349,11 +379,13 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
   if (refusal) return refuse(slot, *refusal);
   const MutableBytes batch = mutable_bytes(*data.records);
   note_producer(*request_, place.topic_id, batch);
-  if (place.partition == nullptr || (range && range->is_transactional) ||
-      needs_validation_pool(shard, *place.partition, batch))
-    return append_later(place, data.index, batch, range, slot);
+  std::optional<storage::Validation> validated;
+  if (place.partition == nullptr || (range && range->is_transactional) || !data.unknown_tags.empty() ||
+      needs_validation_pool(shard, *place.partition, batch, validated))
+    return append_later(place, data, range, slot);
   refusal = state.refused_at_partition.keep_order(range, [&] {
-    return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), shared_from_this(), slot);
+    return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), shared_from_this(), slot,
+                       std::move(validated));
   });
   if (refusal) refuse(slot, *refusal);
 }
@@ -371,11 +403,21 @@ RefusedBatches::Refusal ProduceOperation::check(const PartitionLocation& place,
   return std::nullopt;
 }
 
-void ProduceOperation::append_later(const PartitionLocation& place, int32_t index, MutableBytes batch,
+void ProduceOperation::append_later(const PartitionLocation& place,
+                                    const wire::ProduceRequest::PartitionProduceData& data,
                                     std::optional<SequenceRange> range, uint32_t slot) {
   Shard& home = request_->shard();
-  LaterAppend::Order order{place.topic_id,      index, batch, range, slot, acks_, may_write_internal(),
-                           request_->version(), {}};
+  const MutableBytes batch = mutable_bytes(*data.records);
+  LaterAppend::Order order{place.topic_id,
+                           data.index,
+                           batch,
+                           range,
+                           slot,
+                           acks_,
+                           may_write_internal(),
+                           request_->version(),
+                           {},
+                           take_condition(data, batch)};
   if (range && range->is_transactional) order.transactional_id = *transactional_id_;
   auto append = std::make_shared<LaterAppend>(*request_, *home.node().shards[place.shard], shared_from_this(),
                                               std::move(order));

@@ -28,7 +28,8 @@ struct Services {
   GroupService groups{partitions, coordinators};
   TransactionService transactions{cluster, coordinators};
   TrafficSampler activity{node, shard_count};
-  LinkService links{groups};
+  SchemaService schemas{node, [this] { return links.hold.reason(); }};
+  LinkService links{groups, schemas};
   ArchiveService archive{links};
   DeclarationKeeper declarations{cluster};
   ApiService apis;

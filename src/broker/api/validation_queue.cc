@@ -13,10 +13,12 @@ bool ValidationQueue::is_costly(ByteView batch, const storage::LogConfig& config
 
 // An entry stays at its address until it has a result.
 void ValidationQueue::add(const Key& key, MutableBytes batch, const storage::LogConfig& config,
-                          TimestampMs now, Done done) {
+                          const SchemaDemand* demand, TimestampMs now, Done done) {
   Entry& entry = waiting_[key].emplace_back(Entry{std::move(done), std::nullopt});
-  net::post_at_low_priority(pool_, [this, &entry, key, batch, config, now] {
-    auto result = storage::validate(batch, config, storage::AppendOrigin::kClient, now);
+  net::post_at_low_priority(pool_, [this, &entry, key, batch, config, now,
+                                    own = demand ? std::optional(*demand) : std::nullopt]() mutable {
+    auto result = own ? own->validate(batch, config, now)
+                      : storage::validate(batch, config, storage::AppendOrigin::kClient, now);
     post_([this, &entry, key, result = std::move(result)]() mutable {
       entry.result = std::move(result);
       hand_back(key);

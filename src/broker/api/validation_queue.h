@@ -1,11 +1,12 @@
-// Validates the batches that would hold a shard for long, because they have to be decompressed or compressed.
-// A pool works on them side by side, and each partition gets its batches back in their order. Runs on the
-// partitions' shard.
+// Validates the batches that would hold a shard for long, because they have to be decompressed or compressed,
+// or wait for a schema. A pool works on them side by side, and each partition gets its batches back in their
+// order. Runs on the partitions' shard.
 #pragma once
 #include <deque>
 #include <functional>
 #include <map>
 
+#include "schemas/schema_demands.h"
 #include "tributary/net/executors.h"
 #include "tributary/storage/log.h"
 
@@ -24,8 +25,9 @@ class ValidationQueue {
   // While a partition has batches here, all its further ones must come here as well.
   bool has(const Key& key) const { return waiting_.contains(key); }
 
-  // `done` runs on the shard, and keeps `batch` alive.
-  void add(const Key& key, MutableBytes batch, const storage::LogConfig& config, TimestampMs now, Done done);
+  // `done` runs on the shard, and keeps `batch` alive. `demand` may be null.
+  void add(const Key& key, MutableBytes batch, const storage::LogConfig& config, const SchemaDemand* demand,
+           TimestampMs now, Done done);
   // For a batch that is refused unread, behind others of its partition.
   void add_refused(const Key& key, storage::AppendError error, Done done);
 

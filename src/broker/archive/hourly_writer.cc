@@ -49,7 +49,8 @@ HourlyWriter::Term::Term(ArchiveService& service, const archive::HourlyTarget& t
       notes_version(static_cast<uint64_t>(service.node.clock.wall_ms())) {}
 
 Status HourlyWriter::open(const config::Values& values) {
-  TRIBUTARY_ASSIGN(const archive::HourlyOptions options, read_hourly_options(values));
+  TRIBUTARY_ASSIGN(archive::HourlyOptions options, read_hourly_options(values));
+  if (values.get_bool("tributary.archive.hourly.registered.schemas")) options.catalog = node_.schemas.asking;
   archive::ObjectStore& store = *service_.store;
   archive::FileStore* files = &store;
   if (service_.hourly_store) files = &hdfs_.emplace(*service_.hourly_store);

@@ -14,6 +14,7 @@
 #include "tributary/control/current_settings.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/link/hold.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::broker {
 
@@ -135,6 +136,13 @@ void ShardArchive::update_tiering(const replica::Partition& partition, bool is_c
   } else {
     tiered_.erase(key_of(partition));
   }
+}
+
+// Archived records cannot be decoded without their schemas.
+bool ShardArchive::is_backed_up(const std::string& topic) const {
+  const bool has_any = !stored_.is_empty() || !hourly_.is_empty();
+  return stored_.has(topic) || hourly_.has(topic) ||
+         (has_any && shard_.node().schemas.known != nullptr && wire::holds_schemas(topic));
 }
 
 bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfig& config) const {

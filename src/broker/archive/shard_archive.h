@@ -59,7 +59,7 @@ class ShardArchive final : public ShardPart {
   bool is_far_behind(const replica::Partition& partition) const;
 
   bool is_hourly(const std::string& topic) const { return hourly_.has(topic); }
-  bool is_backed_up(const std::string& topic) const { return stored_.has(topic) || hourly_.has(topic); }
+  bool is_backed_up(const std::string& topic) const;
   // Returns whether leaders upload the records of a topic with these settings.
   bool is_uploaded(const std::string& topic, const storage::LogConfig& config) const;
 

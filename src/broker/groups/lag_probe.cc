@@ -4,7 +4,7 @@ namespace tributary::broker {
 namespace {
 
 constexpr int64_t kAskEnd = -1, kAskStart = -2, kAskLocalStart = -4;
-constexpr int16_t kListsLocalStart = 8, kLastFetchByName = 12;
+constexpr int16_t kListsLocalStart = 8, kLastProbeByName = 12;
 constexpr int32_t kLagTimeoutMs = 5'000;
 
 }  // namespace
@@ -89,7 +89,7 @@ void LagProbe::fetch() {
   channel_->call<wire::FetchResponse>(
       leader_, fetch_request_, kLagTimeoutMs,
       while_alive_([this](const wire::FetchResponse* answer) { take(answer); }),
-      wire::FetchRequest::kMinVersion, kLastFetchByName);
+      wire::FetchRequest::kMinVersion, kLastProbeByName);
 }
 
 void LagProbe::take(const wire::FetchResponse* answer) {

@@ -33,6 +33,9 @@ LinkAgent::LinkAgent(LinkService& service, link::LinkDefinition definition, clie
       security_(std::make_shared<const client::Security>(std::move(security))),
       gathers_(compile(*link_)),
       throttle_(throttle_of(*link_)),
+      arrivals_(service.schemas.registry()
+                    ? std::make_shared<SchemaArrivals>(service.schemas, *link_, *security_)
+                    : nullptr),
       source_({service.node.control, *security_}, link_, [this] { plan_soon(); }),
       coordinator_(service, link_->name, [this] { plan_soon(); }),
       groups_(service, {service.node.control, *security_}, link_),
@@ -142,9 +145,15 @@ void LinkAgent::share_out(std::vector<link::Feed> feeds) {
   const link::SourceCatalog& source = *source_.catalog();
   const bool topic_ids =
       std::ranges::none_of(source.topics, [](const auto& topic) { return topic.second.id.is_zero(); });
-  std::vector<LinkWork> parts(
-      work_.size(),
-      LinkWork{link_, security_, gathers_, throttle_, source.cluster_id, source.brokers, topic_ids, {}});
+  std::vector<LinkWork> parts(work_.size(), LinkWork{link_,
+                                                     security_,
+                                                     gathers_,
+                                                     throttle_,
+                                                     arrivals_,
+                                                     source.cluster_id,
+                                                     source.brokers,
+                                                     topic_ids,
+                                                     {}});
   for (link::Feed& feed : feeds)
     parts[node_.shard_of(feed.into, feed.into_partition)].feeds.push_back(std::move(feed));
   for (size_t i = 0; i < parts.size(); ++i) {

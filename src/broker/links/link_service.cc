@@ -4,7 +4,8 @@
 
 namespace tributary::broker {
 
-LinkService::LinkService(GroupService& group_service) : groups(group_service) {}
+LinkService::LinkService(GroupService& group_service, SchemaService& schema_service)
+    : groups(group_service), schemas(schema_service) {}
 LinkService::~LinkService() = default;
 
 void LinkService::start() { agents = std::make_unique<Links>(*this); }

@@ -2,6 +2,7 @@
 #pragma once
 #include "groups/group_service.h"
 #include "links/hold.h"
+#include "schemas/schema_service.h"
 
 namespace tributary::broker {
 
@@ -9,12 +10,13 @@ class Links;
 
 class LinkService {
  public:
-  explicit LinkService(GroupService& group_service);
+  LinkService(GroupService& group_service, SchemaService& schema_service);
   ~LinkService();
   void start();  // when the cluster is open, and before any thread runs
   void stop();   // when the control thread has ended
 
   GroupService& groups;
+  SchemaService& schemas;
   ClusterService& cluster = groups.partitions.cluster;
   Node& node = cluster.node;
   std::unique_ptr<Links> agents;  // control thread

@@ -102,6 +102,12 @@ void Links::say_unused(const control::ConfigMap* defaults) const {
   });
 }
 
+Result<link::LinkDefinition> Links::parse(const std::string& name, const std::string& text) const {
+  auto link = link::parse_link(name, text);
+  if (link && service_.schemas.registry() != nullptr) link::add_schemas_flow(*link);
+  return link;
+}
+
 void Links::define(const std::string& name, const std::string& text, Held& held) {
   held.text = text;
   held.values = values_;
@@ -114,7 +120,7 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
   held.refusal.clear();
   held.gathered = {};
   held.groups.reset();
-  auto link = link::parse_link(name, text);
+  auto link = parse(name, text);
   const auto refuse = [&](std::string why) {
     held.refusal = std::move(why);
     spdlog::error("{}; the link copies nothing until this is corrected", held.refusal);
@@ -135,10 +141,14 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
 void Links::tell_shards(const std::map<std::string, std::string>& definitions) const {
   const auto topics = std::make_shared<link::GatheredTopics>();
   std::set<std::string> names;
+  std::map<std::string, link::GatheredTopics> by_link;
   for (const auto& [name, text] : definitions) {
     names.insert(name);
-    if (const auto link = link::parse_link(name, text)) topics->add(*link);
+    const auto link = parse(name, text);
+    if (link) topics->add(*link);
+    if (link && has_schemas_flow(*link)) by_link[name].add(*link);
   }
+  service_.schemas.set_gathered(std::move(by_link));
   for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, topics, names] {
       shard.links().set_gathered(topics);

@@ -47,6 +47,7 @@ class Links {
 
   std::map<std::string, std::string> definitions(const control::ConfigMap* defaults) const;
   void say_unused(const control::ConfigMap* defaults) const;
+  Result<link::LinkDefinition> parse(const std::string& name, const std::string& text) const;
   void define(const std::string& name, const std::string& text, Held& held);
   void tell_shards(const std::map<std::string, std::string>& definitions) const;
 

@@ -25,6 +25,7 @@ struct LinkWork {
   std::shared_ptr<const client::Security> security;
   std::vector<std::shared_ptr<const link::GatherFlow>> gathers;  // by flow; null: a mirror
   std::shared_ptr<LinkThrottle> throttle;                        // of this broker; null: no limit
+  std::shared_ptr<SchemaArrivals> arrivals;                      // null without a schema registry
   std::string cluster_id;                                        // of the source
   std::map<NodeId, link::SourceBroker> brokers;
   bool topic_ids = true;  // all topics of the source have ids

@@ -88,8 +88,13 @@ void SourceFetch::add(Copy copy, Partition& partition) {
   copy.backlog = link::Backlog(live_share(link));
   copy.router = link::ReadRouter(copy.feed.leader, way_.tells_rack, now_ms());
   copy.intake.emplace(partition);
+  const link::FlowDefinition& flow = link.flows[copy.feed.flow];
+  if (link_.work().arrivals && flow.name != link::kSchemasFlow &&
+      (has_schemas_flow(link) || !flow.filter.empty()))
+    copy.gate = std::make_unique<SchemaGate>(*copy.target, link_.work().arrivals,
+                                             partition.log().config().inflated_limit);
   const Copy& added = copies_.insert_or_assign(key, std::move(copy)).first->second;
-  PeerFetch::add(key, added.feed.topic, partition, *added.target);
+  PeerFetch::add(key, added.feed.topic, partition, added.first_target());
 }
 
 void SourceFetch::remove(const link::Feed& feed) {
@@ -102,7 +107,7 @@ void SourceFetch::hand_over(const link::Feed& feed, Partition& partition, Source
   const Key key = key_of(feed);
   const auto copy = to.copies_.insert(copies_.extract(key)).position;
   PeerFetch::remove(key);
-  to.PeerFetch::add(key, feed.topic, partition, *copy->second.target);
+  to.PeerFetch::add(key, feed.topic, partition, copy->second.first_target());
 }
 
 bool SourceFetch::has_source_of(const link::Feed& feed) const { return copies_.contains(key_of(feed)); }

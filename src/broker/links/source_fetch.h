@@ -6,6 +6,7 @@
 
 #include "activity/traffic.h"
 #include "links/gathering.h"
+#include "links/schema_gate.h"
 #include "links/topic_writer.h"
 #include "replication/peer_fetch.h"
 #include "tributary/link/backlog.h"
@@ -67,7 +68,12 @@ class SourceFetch final : public PeerFetch {
     link::Backlog backlog{0};
     link::ReadRouter router = {};
     link::Stall stall = {};
-    std::optional<Intake> intake = {};  // set by add(); a Gathering counts for itself
+    std::optional<Intake> intake = {};      // set by add(); a Gathering counts for itself
+    std::unique_ptr<SchemaGate> gate = {};  // null if the records need not wait for schemas
+
+    replica::FetchTarget& first_target() const {
+      return gate ? *gate : static_cast<replica::FetchTarget&>(*target);
+    }
   };
 
   Result<Endpoint> where() const override;

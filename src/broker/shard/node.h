@@ -18,6 +18,10 @@
 #include "tributary/net/shard_threads.h"
 #include "tributary/net/timer.h"
 
+namespace tributary::schema {
+class Catalog;
+}
+
 namespace tributary::broker {
 
 class AccessControl;
@@ -68,7 +72,11 @@ struct Node {
   std::atomic<bool> knows_cluster{false};
   std::vector<net::BoundListener> listeners;
   std::string inter_broker_listener;
-  NodeSecurity* security = nullptr;             // defined in the next folder
+  NodeSecurity* security = nullptr;  // defined in the next folder
+  // Null without a schema registry. `known` never waits; `asking` reads the registry's topics after a miss.
+  struct {
+    schema::Catalog *known = nullptr, *asking = nullptr;
+  } schemas;
   client::Security to_brokers, to_controllers;  // how this node connects to the others
   const std::unique_ptr<QuotaMeters> quota_meters;
   const std::unique_ptr<AnonymousClients> anonymous_clients;

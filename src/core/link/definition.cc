@@ -12,6 +12,7 @@
 #include "tributary/base/time_text.h"
 #include "tributary/config/validate.h"
 #include "tributary/link/filter.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::link {
 namespace {
@@ -208,6 +209,7 @@ Status read_link(Fields& fields, LinkDefinition& link) {
   TRIBUTARY_TRY(fields.read("credentials", link.credentials));
   TRIBUTARY_TRY(fields.read("client_rack", link.client_rack));
   TRIBUTARY_TRY(fields.read("paused", link.paused));
+  TRIBUTARY_TRY(fields.read("schemas", link.schemas));
   TRIBUTARY_TRY(fields.read("connections", link.connections));
   TRIBUTARY_TRY(fields.read("max_bytes_per_second", link.max_bytes_per_second));
   TRIBUTARY_TRY(fields.read("fetch_max_bytes", link.fetch_max_bytes));
@@ -317,8 +319,21 @@ std::string to_json(const LinkDefinition& link) {
   if (!link.cluster_id.empty()) object["cluster_id"] = link.cluster_id;
   if (!link.credentials.empty()) object["credentials"] = link.credentials;
   if (!link.client_rack.empty()) object["client_rack"] = link.client_rack;
+  if (!link.schemas) object["schemas"] = false;
   for (const FlowDefinition& flow : link.flows) object["flows"].push_back(flow_json(flow));
   return json_text(object);
+}
+
+void add_schemas_flow(LinkDefinition& link) {
+  const auto ends = [](const FlowDefinition& flow) { return flow.end || flow.replay; };
+  if (!link.schemas || std::ranges::all_of(link.flows, ends)) return;
+  FlowDefinition& flow = link.flows.emplace_back();
+  flow.name = kSchemasFlow;
+  flow.topics = {std::string(wire::kSchemasTopic)};
+  flow.mode = FlowMode::kGather;
+  flow.into = std::string(wire::kLinkedSchemasPrefix) + link.name;
+  flow.partitions = {0};
+  flow.lost = Lost::kGap;
 }
 
 std::string destination_of(const LinkDefinition& link, const FlowDefinition& flow, std::string_view topic) {

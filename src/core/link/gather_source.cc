@@ -396,6 +396,7 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
                                       next_,
                                       home_.partition.log().config().inflated_limit,
                                       end_};
+  selection.schemas = {known_.catalog, known_.topic_in_catalog};
   if (flow_->replay) selection.times = flow_->replay->times;
   if (flow_->replay && flow_->replay->placement.spreads())
     selection.share = {&flow_->replay->placement, home_.partition.name().topic,
@@ -427,7 +428,9 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
     return {};
   }
   RecordSelector& selector = home_.selector;
-  if (const Status read = selector.select(batch, selection_for(batch)); !read)
+  const Status read = selector.select(batch, selection_for(batch));
+  if (!read && read.error().code == Errc::kBusy) return {Kind::kBackOff, -1, read.error().message};
+  if (!read)
     return fail(fmt::format("cannot read the source's batch at offset {}: {}", batch.base_offset(),
                             read.error().message));
   const std::vector<DeadLetter> letters = unusable(batch);

@@ -11,6 +11,7 @@
 #include "tributary/base/name_patterns.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/link/hold.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::link {
 namespace {
@@ -103,6 +104,10 @@ void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {
     planned.lineage = there.mirror->lineage_of(chosen.topic, there.id, there.partitions.size());
   const bool mirrors = link_.flows[chosen.flow].mode == FlowMode::kMirror;
   if (mirrors) planned.into = home_of(planned);
+  // A pattern for all topics does not mean to replace the schemas of this cluster.
+  if (mirrors && planned.into == wire::kSchemasTopic && has_schemas_flow(link_) &&
+      here_.image.find_topic(planned.into) && here_.mirrors.find(planned.into) == nullptr)
+    return;
   planned_.insert(planned.into);
   if (there.mirror && there.mirror->is_restoring()) {
     // A replay names its offsets, and a recovery replays a topic that it has made read-only.
@@ -133,7 +138,7 @@ std::vector<std::string> Planner::idle_flows(std::span<const ChosenTopic> topics
   std::vector<std::string> idle;
   for (size_t i = 0; i < link_.flows.size(); ++i) {
     const FlowDefinition& flow = link_.flows[i];
-    if (std::ranges::find(topics, i, &ChosenTopic::flow) == topics.end())
+    if (flow.name != kSchemasFlow && std::ranges::find(topics, i, &ChosenTopic::flow) == topics.end())
       idle.push_back(fmt::format("flow {} matches no topic of the source (topics: {}); check the pattern{}",
                                  flow.name, fmt::join(flow.topics, ", "),
                                  link_.credentials.empty() ? "" : ", and the user's rights at the source"));

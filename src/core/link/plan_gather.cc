@@ -5,6 +5,7 @@
 #include "planner.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::link {
 namespace {
@@ -38,6 +39,14 @@ std::string misfit_of(const ReplayDefinition& replay, const SourceTopic& there,
         "it has {} partitions, but the replay was made for {}; delete the link, and replay again",
         topic->partitions.size(), replay.placement.partitions);
   return {};
+}
+
+std::map<std::string, std::string> configs_of_new(std::string_view topic) {
+  if (!wire::holds_schemas(topic)) return {};
+  return {{"cleanup.policy", "delete"},
+          {"retention.ms", "-1"},
+          {"retention.bytes", "-1"},
+          {"max.message.bytes", std::string(wire::kLargestSchemaBatch)}};
 }
 
 bool writes_layouts(std::string_view link, const control::Image& image) {
@@ -132,7 +141,7 @@ void Planner::want_topic(const std::string& name, size_t partitions) {
   const auto wanted = std::ranges::find(plan_.topics, name, &Plan::NewTopic::name);
   const auto count = static_cast<int32_t>(partitions);
   if (wanted == plan_.topics.end()) {
-    plan_.topics.push_back({name, count, {}});
+    plan_.topics.push_back({name, count, configs_of_new(name)});
   } else {
     wanted->partitions = std::max(wanted->partitions, count);
   }

@@ -14,7 +14,8 @@
 namespace tributary::admin {
 namespace {
 
-constexpr std::string_view kViewers = "admin.users.view", kOperators = "admin.users.operate";
+constexpr std::string_view kViewers = "admin.users.view", kOperators = "admin.users.operate",
+                           kPrograms = "schema.registry.users";
 constexpr std::string_view kProbes[] = {"/healthz", "/readyz", "/servingz"};
 constexpr size_t kLongestHost = 255;
 // What people need before they can sign on. The console's files have no data.
@@ -85,6 +86,9 @@ bool asks_to_forget(const HttpRequest& request) {
 }
 
 std::string_view name_of(Role role) { return role == Role::kView ? "view" : "operate"; }
+Role role_named(std::string_view name) {
+  return name == "view" ? Role::kView : name == "operate" ? Role::kOperate : Role::kNone;
+}
 
 }  // namespace
 
@@ -136,15 +140,17 @@ HttpResponse Refusal::to_response() const {
 
 Result<Access> Access::from(const config::Values& values, std::vector<std::string> own_names) {
   Access access;
-  TRIBUTARY_TRY(access.add_users(values, kViewers, Role::kView));
-  TRIBUTARY_TRY(access.add_users(values, kOperators, Role::kOperate));
+  TRIBUTARY_TRY(add_users(values, kViewers, Role::kView, access.users_));
+  TRIBUTARY_TRY(add_users(values, kOperators, Role::kOperate, access.users_));
+  TRIBUTARY_TRY(add_users(values, kPrograms, Role::kOperate, access.programs_));
   // A list of users that is empty by accident must not open the port.
   const bool knows_logins =
       values.is_set(kViewers) || values.is_set(kOperators) || values.is_set("admin.oidc.issuer");
   access.signs_on_ = !values.get_string("admin.oidc.issuer").empty();
   const std::string role = values.find("admin.anonymous.role").value_or(knows_logins ? "none" : "operate");
-  if (role == "view") access.anonymous_ = Role::kView;
-  if (role == "operate") access.anonymous_ = Role::kOperate;
+  access.anonymous_ = role_named(role);
+  access.anonymous_programs_ = role_named(
+      values.find("schema.registry.anonymous.role").value_or(values.is_set(kPrograms) ? "none" : role));
   access.trusts_remote_ = values.get_bool("admin.anonymous.remote");
   access.exports_ = values.get_bool("admin.export.enable");
   // With an authorizer, a viewer needs a rule that names it. Without, a scraper's login would read all
@@ -161,7 +167,8 @@ Result<Access> Access::from(const config::Values& values, std::vector<std::strin
 }
 
 // Errors quote nothing, because a misplaced password may look like a name.
-Status Access::add_users(const config::Values& values, std::string_view setting, Role role) {
+Status Access::add_users(const config::Values& values, std::string_view setting, Role role,
+                         std::vector<User>& users) {
   std::istringstream entries(values.get_string(setting));
   size_t number = 0;
   for (std::string entry; entries >> entry;) {
@@ -179,18 +186,18 @@ Status Access::add_users(const config::Values& values, std::string_view setting,
     std::string name = entry.substr(0, colon);
     if (!consists_of_letters_and(name, ".-_@"))
       return refuse("has a name with other characters than letters, digits and . - _ @");
-    if (std::ranges::any_of(users_, [&](const User& user) { return user.name == name && user.role != role; }))
+    if (std::ranges::any_of(users, [&](const User& user) { return user.name == name && user.role != role; }))
       return refuse("names a user that has the other role, too");
-    users_.push_back({std::move(name), crypto::sha256_hex(entry), role});
+    users.push_back({std::move(name), crypto::sha256_hex(entry), role});
   }
   return {};
 }
 
 // Takes the same time whatever part of a name or a password is right.
-const Access::User* Access::find_user(std::string_view authorization) const {
+const Access::User* Access::find_user(const std::vector<User>& users, std::string_view authorization) {
   const auto digest = crypto::sha256_hex(basic_credentials(authorization).value_or(""));
   const User* found = nullptr;
-  for (const User& user : users_) {
+  for (const User& user : users) {
     if (crypto::same_secret(digest, user.digest)) found = &user;
   }
   return found;
@@ -277,9 +284,36 @@ Verdict Access::judge(const HttpRequest& request, const std::optional<SignedOn>&
   const auto authorization =
       has_users() || anonymous_ < needed ? request.header("authorization") : std::nullopt;
   if (!authorization) return judge_anonymous(request, needed);
-  const User* user = find_user(*authorization);
-  if (user == nullptr) return {{}, Refusal{kWrongLogin, "the user name or the password is wrong"}};
+  return judge_password(*authorization, needed);
+}
+
+Verdict Access::judge_password(std::string_view authorization, Role needed) const {
+  const User* user = find_user(users_, authorization);
+  if (user == nullptr)
+    return {{}, Refusal{Refusal::Kind::kWrongLogin, "the user name or the password is wrong"}};
   return judge_user(user->name, user->role, needed);
+}
+
+// Programs may use any name for this node, such as that of a load balancer. Browsers cannot hide what they
+// are.
+Verdict Access::judge_program(const HttpRequest& request) const {
+  using enum Refusal::Kind;
+  if (request.method != "GET" && request.header("origin"))
+    return {{}, Refusal{kOrigin, "web pages may not use the schema registry"}};
+  if (request.header("user-agent").value_or("").starts_with("Mozilla/") &&
+      !is_own_host(request.header("host").value_or("")))
+    return {{}, Refusal{kHost, "a browser must use this node's address, or a name in admin.hosts"}};
+  if (const auto authorization = request.header("authorization");
+      authorization && (has_users() || has_programs())) {
+    const User* program = find_user(programs_, *authorization);
+    Verdict verdict = program != nullptr ? Verdict{{program->name, true}, std::nullopt}
+                                         : judge_password(*authorization, Role::kView);
+    verdict.caller.may_operate |= anonymous_programs_ == Role::kOperate;
+    return verdict;
+  }
+  if (anonymous_programs_ != Role::kNone) return {{"", anonymous_programs_ == Role::kOperate}, std::nullopt};
+  return {{},
+          Refusal{kNoLogin, "this needs the login of a user in schema.registry.users, or of the admin port"}};
 }
 
 HttpResponse Access::response_to(const HttpRequest& request, const Refusal& refusal) const {

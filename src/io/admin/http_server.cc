@@ -30,7 +30,6 @@ using boost::asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr size_t kMaxConnections = 256;  // that wait for their peers
-constexpr size_t kMaxSlowRequests = 64;  // of a lane
 constexpr size_t kMaxHead = 64 * 1024;
 constexpr int kScanNiceness = 15;
 constexpr std::chrono::seconds kPeerTimeout{30};
@@ -242,7 +241,7 @@ class Session : public std::enable_shared_from_this<Session> {
     asked_.body = std::move(parser_->get().body());
     if (slow_ == nullptr) return answer(respond_to(asked_));
     LaneState& lane = routes_.lanes.at(static_cast<size_t>(treatment_.lane));
-    if (lane.requests == kMaxSlowRequests)
+    if (lane.requests >= treatment_.most_waiting)
       return answer(error_response(503, "too many requests are waiting"));
     ++lane.requests;
     stop_deadline();
@@ -372,16 +371,16 @@ void HttpServer::use_tls(std::shared_ptr<const transport::TlsServer> tls, Handsh
   impl_->routes.on_failed_handshake = std::move(on_failure);
 }
 
-Status HttpServer::start(const std::string& address) {
+Status HttpServer::start(const std::string& address, const std::string& setting) {
   const AddressParts parts = split_address(address);
-  if (!parts.port) return fail(Errc::kInvalidArgument, "admin.listen: expected host:port, got " + address);
+  if (!parts.port) return fail(Errc::kInvalidArgument, setting + ": expected host:port, got " + address);
   const std::string_view host = parts.host.empty() ? every_interface(impl_->io) : parts.host;
   error_code error;
   tcp::resolver resolver(impl_->io);
   const auto found = resolver.resolve(host, *parts.port, tcp::resolver::passive, error);
   const auto complain = [&](bool lasts) {
     return fail(lasts ? Errc::kInvalidArgument : Errc::kIo,
-                "admin.listen: " + address + ": " + error.message() +
+                setting + ": " + address + ": " + error.message() +
                     "; stop the process that has this port, or choose another address");
   };
   if (error) return complain(error != boost::asio::error::host_not_found_try_again);

@@ -4,6 +4,7 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/control/current_settings.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::control {
 namespace {
@@ -138,6 +139,9 @@ storage::LogConfig resolve_log_config(const Image& image, const config::Values& 
   read_segments(reader, config);
   read_retention(reader, config);
   read_produce_rules(reader, config);
+  // The topic may be older than the registry.
+  if (wire::holds_schemas(topic) && !values.get_string("schema.registry.listen").empty())
+    config.delete_policy = false;
   config.producer_id_expiration_ms = broker_number(image, values, node, "producer.id.expiration.ms");
   config.max_producers = static_cast<size_t>(values.get_long("max.producers.per.partition"));
   config.inflated_limit = static_cast<size_t>(values.get_long("max.decompressed.batch.bytes"));

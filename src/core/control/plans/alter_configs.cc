@@ -220,7 +220,7 @@ class ConfigAlterer {
  private:
   Checked<void> check_configs(ResourceType type, std::string_view name, ConfigMap& configs,
                               const SettingNames& touched) const {
-    if (type == ResourceType::kTopic) return check_topic_configs(configs, touched, view_);
+    if (type == ResourceType::kTopic) return check_topic_configs(name, configs, touched, view_);
     if (type == ResourceType::kClientMetrics) return check_client_metrics(configs);
     if (type == ResourceType::kGroup) return check_group_configs(configs, touched, view_);
     return check_broker_configs(configs, touched, name.empty());

@@ -9,6 +9,7 @@
 #include "tributary/config/archive_store.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/validate.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::control {
 namespace {
@@ -105,12 +106,36 @@ Checked<void> check_tiering(const ConfigMap& configs, const ConfigView& view) {
   return {};
 }
 
+Checked<void> check_schemas(std::string_view topic, const ConfigMap& configs, const SettingNames& touched,
+                            const ConfigView& view) {
+  const auto value = [&](std::string_view name) { return view.topic_value(name, &configs).value_or(""); };
+  if (view.broker_setting("schema.registry.listen").value.value_or("").empty()) {
+    for (const std::string_view name : {"schema.validation.key", "schema.validation.value"}) {
+      if (touched.contains(name) && value(name) != "none")
+        return refuse(
+            ErrorCode::kInvalidConfig,
+            fmt::format("{} needs the schema registry. Set schema.registry.listen on all nodes first.",
+                        name));
+    }
+    return {};
+  }
+  const bool has_retention = value("retention.ms") != "-1" || value("retention.bytes") != "-1";
+  if (!wire::holds_schemas(topic) || !has_retention ||
+      value("cleanup.policy").find("delete") == std::string::npos)
+    return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      fmt::format("{} holds the schemas of the registry, so retention must not delete its records.", topic));
+}
+
 }  // namespace
 
-Checked<void> check_topic_configs(ConfigMap& configs, const SettingNames& touched, const ConfigView& view) {
+Checked<void> check_topic_configs(std::string_view topic, ConfigMap& configs, const SettingNames& touched,
+                                  const ConfigView& view) {
   TRIBUTARY_TRY_API(
       normalize_touched(configs, touched, ErrorCode::kInvalidConfig, config::normalize_topic_config));
   TRIBUTARY_TRY_API(check_tiering(configs, view));
+  TRIBUTARY_TRY_API(check_schemas(topic, configs, touched, view));
   return check_compaction_lag(configs, view);
 }
 

@@ -14,7 +14,8 @@ inline constexpr size_t kMaxConfigValue = 32'767;
 using SettingNames = std::set<std::string_view>;
 
 // `configs` is the topic's complete configuration.
-Checked<void> check_topic_configs(ConfigMap& configs, const SettingNames& touched, const ConfigView& view);
+Checked<void> check_topic_configs(std::string_view topic, ConfigMap& configs, const SettingNames& touched,
+                                  const ConfigView& view);
 // Refuses to turn remote.storage.enable off, unless the topic's archived records are to be deleted. Both
 // configurations are complete and in normal form.
 Checked<void> check_end_of_tiering(const ConfigMap& present, const ConfigMap& next);

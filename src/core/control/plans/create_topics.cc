@@ -150,7 +150,7 @@ class TopicCreator {
     if (!nulls.empty()) {
       return refuse(ErrorCode::kInvalidConfig, "Null value not supported for topic configs: " + nulls);
     }
-    return check_topic_configs(configs_, names, view_);
+    return check_topic_configs(topic.name, configs_, names, view_);
   }
 
   Checked<std::vector<PartitionImage>> assigned_partitions(const CreatableTopic& topic) {

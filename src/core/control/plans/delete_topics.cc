@@ -3,6 +3,7 @@
 #include <map>
 
 #include "tributary/wire/records/metadata.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::control {
 namespace {
@@ -94,6 +95,12 @@ class TopicDeleter {
   }
 
   void remove(const TopicImage& topic) {
+    if (topic.name == wire::kSchemasTopic && !context_.values.get_string("schema.registry.listen").empty())
+      return answer(
+          wire::kSchemasTopic, topic.id,
+          ApiFault{ErrorCode::kPolicyViolation,
+                   "Records cannot be decoded without the schemas in this topic. To delete it all the same, "
+                   "first restart the controllers without schema.registry.listen."});
     wire::metadata::RemoveTopicRecord record;
     record.topic_id = topic.id;
     planned_.records.add(record);

@@ -4,6 +4,7 @@
 
 #include "log/refuse_append.h"
 #include "segment/batch_rebuild.h"
+#include "tributary/storage/record_rule.h"
 
 namespace tributary::storage {
 
@@ -17,6 +18,7 @@ struct ValidationRules {
   const LogConfig& config;
   AppendOrigin origin;
   TimestampMs now;
+  RecordRule* further = nullptr;
 };
 
 Verdict check_client_header(const BatchView& batch) {
@@ -47,7 +49,8 @@ constexpr size_t kNamedErrors = 1000;
 class RecordCheck {
  public:
   RecordCheck(const BatchView& batch, const ValidationRules& rules)
-      : base_timestamp_(batch.base_timestamp()),
+      : rule_(rules.further),
+        base_timestamp_(batch.base_timestamp()),
         batch_timestamp_(batch.max_timestamp()),
         needs_key_(rules.config.compact_policy),
         log_append_time_(rules.config.timestamp_type == wire::TimestampType::kLogAppendTime),
@@ -64,8 +67,11 @@ class RecordCheck {
     const bool bounded = !log_append_time_ && timestamp != kNoTimestamp;
     const bool bad_time = bounded ? timestamp < oldest_ || timestamp > newest_ : claims_append_time_;
     const bool bad_key = needs_key_ && !record.key;
-    if (bad_key || bad_time) [[unlikely]]
+    if (bad_key || bad_time) [[unlikely]] {
       note(bad_key, timestamp);
+    } else if (rule_ != nullptr && !rule_->allows(record)) [[unlikely]] {
+      note_broken_rule();
+    }
     if (timestamp > max_timestamp_) max_timestamp_ = timestamp;
     if (record.offset_delta != index_) contiguous_ = false;
     ++index_;
@@ -115,6 +121,12 @@ class RecordCheck {
                                    timestamp, oldest_, newest_)});
   }
 
+  void note_broken_rule() {
+    ++bad_records_;
+    if (errors_.size() < kNamedErrors) errors_.push_back({index_, rule_->why_not()});
+  }
+
+  RecordRule* rule_;
   TimestampMs base_timestamp_;
   TimestampMs batch_timestamp_;
   bool needs_key_;
@@ -238,17 +250,24 @@ Verdict check_and_adapt(const BatchView& batch, const ValidationRules& rules, Va
   return {};
 }
 
-}  // namespace
-
-Validation validate(MutableBytes batch, const LogConfig& config, AppendOrigin origin, TimestampMs now) {
-  const ValidationRules rules{config, origin, now};
+Validation validate_by(MutableBytes batch, const ValidationRules& rules) {
   const auto parsed = parse_appended(batch, rules);
   if (!parsed) return tl::unexpected<AppendError>(parsed.error());
-  const bool has_append_time = config.timestamp_type == wire::TimestampType::kLogAppendTime;
-  ValidBatch valid{batch.first(parsed->size()), {}, has_append_time ? now : kNoTimestamp};
+  const bool has_append_time = rules.config.timestamp_type == wire::TimestampType::kLogAppendTime;
+  ValidBatch valid{batch.first(parsed->size()), {}, has_append_time ? rules.now : kNoTimestamp};
   if (auto verdict = check_and_adapt(*parsed, rules, valid); !verdict)
     return tl::unexpected<AppendError>(std::move(verdict).error());
   return valid;
+}
+
+}  // namespace
+
+Validation validate(MutableBytes batch, const LogConfig& config, AppendOrigin origin, TimestampMs now) {
+  return validate_by(batch, {config, origin, now});
+}
+
+Validation validate(MutableBytes batch, const LogConfig& config, TimestampMs now, RecordRule& rule) {
+  return validate_by(batch, {config, AppendOrigin::kClient, now, &rule});
 }
 
 }  // namespace tributary::storage

@@ -3,6 +3,7 @@
 #include "tributary/base/text.h"
 #include "tributary/http/connection.h"
 #include "tributary/http/uri.h"
+#include "tributary/registry/through_brokers.h"
 
 namespace tributary::ops {
 namespace {
@@ -14,9 +15,7 @@ class OwnRegistry final : public schema::Service {
  public:
   explicit OwnRegistry(Cluster& cluster) : cluster_(cluster) {}
   Result<schema::Reply> call(const schema::Call& call) override {
-    (void)call;
-    (void)cluster_;
-    return fail(Errc::kUnsupported, "the cluster has no schema registry");
+    return registry::ask_brokers(cluster_, call);
   }
 
  private:

@@ -1,0 +1,45 @@
+// Checks the batches of topics that demand a registered schema (schema.validation.key and .value).
+#pragma once
+#include <unordered_map>
+
+#include "tributary/control/image.h"
+#include "tributary/storage/log.h"
+
+namespace tributary::registry {
+class Registry;
+}
+
+namespace tributary::broker {
+
+// What one topic demands, and the ids that have lately met that. One thread.
+struct SchemaDemand {
+  struct Part {
+    enum class Kind : uint8_t { kNone, kRegistered, kSubject } kind = Kind::kNone;
+    std::string subject = {};
+    std::array<int32_t, 4> accepted = {};  // 0 is no id
+  };
+
+  // Returns null if a record names a schema that this broker may not have read yet.
+  std::optional<storage::Validation> validate_at_once(MutableBytes batch, const storage::LogConfig& config,
+                                                      TimestampMs now);
+  // Waits for up to a second in that case. Then it tells the producer to try again.
+  storage::Validation validate(MutableBytes batch, const storage::LogConfig& config, TimestampMs now);
+
+  registry::Registry* registry = nullptr;
+  Part key, value;
+};
+
+// The demands of the topics that a shard gets records for. Runs on that shard.
+class SchemaDemands {
+ public:
+  // Returns null if the topic demands nothing. The result is valid until the next call.
+  SchemaDemand* of(registry::Registry& registry, const control::Image& image, const Uuid& id,
+                   std::string_view topic, int64_t now_ns);
+
+ private:
+  std::unordered_map<Uuid, std::optional<SchemaDemand>, UuidHash> by_topic_;
+  Offset image_offset_ = -1;
+  int64_t expires_ns_ = 0;
+};
+
+}  // namespace tributary::broker

@@ -1,0 +1,210 @@
+#include "rest/exchange.h"
+
+#include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
+
+namespace tributary::schema::rest {
+namespace {
+
+constexpr std::string_view kGlobalScope = ":.__GLOBAL:";
+constexpr int kDeepestBody = 50;
+
+// The JSON library copies and prints by recursion.
+bool is_too_deep(std::string_view json) {
+  int depth = 0;
+  bool is_in_string = false;
+  for (size_t i = 0; i < json.size() && depth <= kDeepestBody; ++i) {
+    if (json[i] == '\\') {
+      ++i;
+    } else if (json[i] == '"') {
+      is_in_string = !is_in_string;
+    } else if (!is_in_string) {
+      depth += (json[i] == '[' || json[i] == '{') - (json[i] == ']' || json[i] == '}');
+    }
+  }
+  return depth > kDeepestBody;
+}
+
+// In their order of precedence.
+std::array<std::string, 3> scopes_of(const std::string& scope) {
+  return {scope, qualified(context_of(scope), ""), std::string(kGlobalScope)};
+}
+
+std::string name_of_scope(const std::string& scope) {
+  if (split_subject(scope).name.empty()) return fmt::format("The context '{}'", context_of(scope));
+  return fmt::format("Subject '{}'", scope);
+}
+
+}  // namespace
+
+tl::unexpected<Refusal> invalid_schema(const Error& error) {
+  return refuse(error.code == Errc::kTooLarge ? kTooLarge : kInvalidSchema, "Invalid schema: {}",
+                error.message);
+}
+
+const Json* member_of(const Json& object, const char* name) {
+  const auto found = object.find(name);
+  return found == object.end() || found->is_null() ? nullptr : &*found;
+}
+
+Answer<std::optional<std::string>> text_member_of(const Json& object, const char* name, int code) {
+  const Json* found = member_of(object, name);
+  if (found == nullptr) return std::nullopt;
+  if (!found->is_string()) return refuse(code, "'{}' must be a string", name);
+  return found->get<std::string>();
+}
+
+Json property_of(const Definition& definition, const std::string& name) {
+  const Json metadata = read_json<Json>(definition.metadata);
+  const Json* properties = member_of(metadata, "properties");
+  const Json* found = properties != nullptr ? member_of(*properties, name.c_str()) : nullptr;
+  return found != nullptr ? *found : Json();
+}
+
+std::string_view Exchange::option(std::string_view name) const {
+  const auto found = request.query.find(name);
+  return found == request.query.end() ? std::string_view() : found->second;
+}
+
+bool Exchange::flag(std::string_view name) const { return to_lower(option(name)) == "true"; }
+
+// An ordered object searches its members for each new one, so the body is first read without an order.
+Answer<Json> Exchange::body() const {
+  constexpr size_t kMostMembers = 20'000;
+  if (is_too_deep(request.body)) return refuse(kBadRequest, "The body has more than {} levels", kDeepestBody);
+  const auto json = parse_json(request.body);
+  if (!json) return refuse(kBadRequest, "The body is {}", json.error().message);
+  if (!json->is_object()) return refuse(kBadRequest, "The body is not a JSON object");
+  size_t members = 0;
+  for (std::vector<const nlohmann::json*> open = {&*json}; !open.empty();) {
+    const nlohmann::json* next = open.back();
+    open.pop_back();
+    if (!next->is_structured()) continue;
+    if ((members += next->size()) > kMostMembers)
+      return refuse(kTooLarge, "The body has more than {} values", kMostMembers);
+    for (const nlohmann::json& child : *next) open.push_back(&child);
+  }
+  return parse_json<Json>(request.body).value_or(Json::object());
+}
+
+std::string Exchange::here(std::string_view subject) const {
+  return qualified(context.empty() ? kDefaultContext : context, subject);
+}
+
+Answer<void> Exchange::need(Right right, std::string_view subject) const {
+  if (rights.has(right, subject)) return {};
+  return refuse(kDenied, "{}", rights.deny(right, subject));
+}
+
+Answer<std::string> Exchange::subject(Right right) const {
+  std::string subject = here(names.front());
+  const std::string alias = store.config(subject).value_or(Config()).alias.value_or("");
+  if (!alias.empty()) subject = qualified(context_of(subject), alias);
+  REST_TRY(need(right, subject));
+  return subject;
+}
+
+Answer<std::string> Exchange::subject_to_read() const {
+  REST_ASSIGN(std::string asked, subject(Right::kRead));
+  const std::string_view topic = topic_of(asked);
+  if (topic.empty()) return asked;
+  for (const Origin& origin : site.origins_of(topic)) {
+    if (origin.link.empty() || origin.topic.empty() || !store.versions(asked).empty()) continue;
+    std::string there = linked_subject(origin.link, origin.topic + asked.substr(topic.size()));
+    if (!store.versions(there).empty()) return there;
+  }
+  return asked;
+}
+
+Answer<std::vector<VersionPtr>> Exchange::versions(const std::string& subject, bool with_deleted) const {
+  std::vector<VersionPtr> all = store.versions(subject);
+  if (!with_deleted) std::erase_if(all, [](const VersionPtr& one) { return one->is_deleted; });
+  if (all.empty()) return refuse(kNoSubject, "Subject '{}' not found.", subject);
+  return all;
+}
+
+Answer<VersionPtr> Exchange::version(const std::string& subject, std::string_view number,
+                                     bool with_deleted) const {
+  const int32_t wanted = number == "latest" ? -1 : parse_number<int32_t>(number).value_or(0);
+  if (wanted == 0 || wanted < -1)
+    return refuse(kInvalidVersion, "'{}' is not a valid version: use a number from 1 on, or latest", number);
+  VersionPtr found = store.find(subject, wanted);
+  if (found && (with_deleted || !found->is_deleted)) return found;
+  REST_ASSIGN(const auto all, versions(subject, with_deleted));
+  if (wanted == -1) return all.back();
+  return refuse(kNoVersion, "Version {} not found.", wanted);
+}
+
+Config Exchange::config_of(const std::string& scope) const {
+  Config config;
+  for (const std::string& wider : scopes_of(scope)) {
+    const Config own = store.config(wider).value_or(Config());
+    if (!config.level) config.level = own.level;
+    if (!config.normalize) config.normalize = own.normalize;
+    if (!config.group) config.group = own.group;
+    if (wider == scope) config.alias = own.alias;
+  }
+  if (!config.level) config.level = Level::kBackward;
+  return config;
+}
+
+Mode Exchange::mode_of(const std::string& scope) const {
+  if (store.is_linked(context_of(scope))) return Mode::kReadOnly;
+  std::optional<Mode> mode;
+  for (const std::string& wider : scopes_of(scope)) {
+    const std::optional<Mode> own = store.mode(wider);
+    if (!mode || own == Mode::kReadOnlyOverride) mode = own;
+  }
+  return mode.value_or(Mode::kReadWrite);
+}
+
+Answer<void> Exchange::check_writable(const std::string& scope) const {
+  if (store.is_linked(context_of(scope)))
+    return refuse(kNotPermitted, "{} is copied from another cluster by a link; change it there",
+                  name_of_scope(scope));
+  const Mode mode = mode_of(scope);
+  if (mode != Mode::kReadOnly && mode != Mode::kReadOnlyOverride) return {};
+  return refuse(kNotPermitted, "{} is in read-only mode", name_of_scope(scope));
+}
+
+// Clients ask for the references by the names that they get here.
+Answer<Json> Exchange::show_schema(const Version& version) const {
+  Definition shown = *version.definition;
+  for (Reference& reference : shown.references) reference.subject = version.subject_of(reference);
+  const bool is_serialized = option("format") == "serialized" && shown.type == Type::kProtobuf;
+  if (is_serialized || (option("format") == "resolved" && shown.type == Type::kAvro)) {
+    const auto schema = cache.parsed(store, version);
+    if (!schema) return invalid_schema(schema.error());
+    shown.text = (*schema)->print(is_serialized ? Form::kSerialized : Form::kResolved);
+  }
+  Json json{{"guid", to_text(version.guid)}};
+  add_members(shown, json);
+  return json;
+}
+
+Answer<Json> Exchange::show_version(const Version& version) const {
+  REST_ASSIGN(const Json schema, show_schema(version));
+  Json json{{"subject", version.subject}, {"version", version.number}, {"id", version.id}};
+  json.update(schema);
+  if (version.is_deleted) json["deleted"] = true;
+  return json;
+}
+
+std::pair<size_t, size_t> Exchange::page(size_t size, size_t most) const {
+  const size_t first = std::min(size, parse_number<size_t>(option("offset")).value_or(0));
+  const size_t limit = parse_number<size_t>(option("limit")).value_or(0);
+  return {first, first + std::min({size - first, limit == 0 ? most : limit, most})};
+}
+
+Json Exchange::paged(const Json& list) const {
+  const auto [first, end] = page(list.size());
+  Json part = Json::array();
+  for (size_t i = first; i < end; ++i) part.push_back(list[i]);
+  return part;
+}
+
+void Exchange::append(std::vector<Record> records) {
+  std::ranges::move(records, std::back_inserter(outcome.records));
+}
+
+}  // namespace tributary::schema::rest

@@ -1,0 +1,301 @@
+#include "tributary/schema/store.h"
+
+#include <fmt/format.h>
+
+#include "tributary/schema/names.h"
+
+namespace tributary::schema {
+namespace {
+
+auto name_key(const SchemaName& name, const Version& version) {
+  return std::tuple(name, context_of(version.subject),
+                    std::pair(std::string_view(version.subject), version.number), version.id);
+}
+
+size_t stored_size(const Version& version) {
+  constexpr size_t kInIndexes = 800;
+  const Definition& definition = *version.definition;
+  return kInIndexes + version.subject.size() + definition.text.size() + definition.metadata.size() +
+         definition.rules.size();
+}
+
+template <typename Value>
+void set_or_erase(std::map<std::string, Value, std::less<>>& all, const Entry& entry, const Value& value) {
+  if (entry.is_tombstone) return void(all.erase(entry.key.subject));
+  all.insert_or_assign(entry.key.subject, value);
+}
+
+template <typename Value>
+std::optional<Value> value_in(const std::map<std::string, Value, std::less<>>& all, std::string_view scope) {
+  const auto found = all.find(scope);
+  return found == all.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::string cluster_of(const Version& version) {
+  return version.link.empty() ? "this cluster" : "the source of link " + version.link;
+}
+
+}  // namespace
+
+Status Store::apply(std::string_view link, Offset offset, std::string_view key,
+                    std::optional<std::string_view> value) {
+  const Lock lock(mutex_);
+  TRIBUTARY_ASSIGN(std::optional<Entry> entry, reader_.read(key, value));
+  if (!entry) return {};
+  if (!link.empty()) {
+    if (!links_.contains(link)) links_.emplace(link);
+    entry->key.subject = linked_subject(link, entry->key.subject);
+  } else if (entry->is_tombstone) {
+    const auto known = spellings_.find(entry->key);
+    if (known != spellings_.end() && known->second.erase(std::string(key)) > 0 && known->second.empty())
+      spellings_.erase(known);
+  } else if (key != entry->key.text()) {
+    if (entry->expected_offset.value_or(offset) != offset) return {};
+    spellings_[entry->key].emplace(key);
+  }
+  take(link, offset, std::move(*entry));
+  return {};
+}
+
+void Store::take(std::string_view link, Offset offset, Entry entry) {
+  const std::string& subject = entry.key.subject;
+  switch (entry.key.kind) {
+    case Key::Kind::kSchema:
+      return take_schema(link, offset, std::move(entry));
+    case Key::Kind::kConfig:
+      return set_or_erase(configs_, entry, entry.config);
+    case Key::Kind::kMode:
+      return set_or_erase(modes_, entry, entry.mode);
+    case Key::Kind::kDeleteSubject:
+      return soft_delete(subject, entry.last_version);
+    case Key::Kind::kClearSubject:
+      if (!entry.is_tombstone) clear(subject, offset);
+      return;
+    case Key::Kind::kHighestId:
+      if (entry.is_tombstone) return;
+      HighestId& highest = highest_ids_[{std::string(context_of(subject)), (entry.id - 1) / kIdsInRange}];
+      highest = {std::max(highest.id, entry.id), std::move(entry.topic_id)};
+  }
+}
+
+void Store::take_schema(std::string_view link, Offset offset, Entry entry) {
+  if (const auto known = versions_.find({entry.key.subject, entry.key.number}); known != versions_.end()) {
+    const VersionPtr before = known->second;
+    const bool stays = !entry.is_tombstone && entry.id == before->id;
+    remove(before);
+    if (!stays && (!entry.is_tombstone || !link.empty())) displace(before, offset);
+    if (stays) offset = before->since;
+  }
+  if (entry.is_tombstone) return;
+  const Guid guid = entry.definition.guid();
+  const auto version = std::make_shared<const Version>(
+      Version{std::move(entry.key.subject), entry.key.number, entry.id, guid, entry.is_deleted,
+              std::make_shared<const Definition>(std::move(entry.definition)), std::string(link), offset});
+  note_id(*version);
+  add(version);
+}
+
+void Store::soft_delete(std::string_view subject, int32_t last_version) {
+  for (const VersionPtr& version : versions_of(subject)) {
+    if (version->number > last_version || version->is_deleted) continue;
+    Version deleted = *version;
+    deleted.is_deleted = true;
+    remove(version);
+    add(std::make_shared<const Version>(std::move(deleted)));
+  }
+}
+
+void Store::clear(std::string_view scope, Offset offset) {
+  const bool is_context = split_subject(scope).name.empty();
+  std::vector<VersionPtr> deleted;
+  for (auto at = versions_.lower_bound({scope, 0}); at != versions_.end(); ++at) {
+    const std::string_view subject = at->first.first;
+    if (is_context ? !subject.starts_with(scope) : subject != scope) break;
+    if (at->second->is_deleted && context_of(subject) == context_of(scope)) deleted.push_back(at->second);
+  }
+  for (const VersionPtr& version : deleted) {
+    remove(version);
+    if (!version->link.empty()) displace(version, offset);
+  }
+}
+
+void Store::add(const VersionPtr& version) {
+  versions_.emplace(Place{version->subject, version->number}, version);
+  index(version);
+  for (const Reference& reference : version->definition->references)
+    referrers_[{version->subject_of(reference), reference.version}].insert(version);
+  ++totals_.versions;
+}
+
+void Store::remove(const VersionPtr& version) {
+  versions_.erase({version->subject, version->number});
+  by_name_.erase(name_key(version->id, *version));
+  by_name_.erase(name_key(version->guid, *version));
+  for (const Reference& reference : version->definition->references) {
+    const auto known = referrers_.find({version->subject_of(reference), reference.version});
+    if (known != referrers_.end() && known->second.erase(version) > 0 && known->second.empty())
+      referrers_.erase(known);
+  }
+  --totals_.versions;
+  totals_.bytes -= stored_size(*version);
+}
+
+// A cluster that was restored from an older state gives the number of a version to another schema.
+void Store::displace(const VersionPtr& version, Offset offset) {
+  Version hidden = *version;
+  hidden.is_deleted = true;
+  const auto kept = std::make_shared<const Version>(std::move(hidden));
+  displaced_.emplace(Place{kept->subject, kept->number}, Displaced{kept, offset});
+  index(kept);
+}
+
+void Store::index(const VersionPtr& version) {
+  for (const SchemaName& name : {SchemaName(version->id), SchemaName(version->guid)}) {
+    const auto [at, is_new] = by_name_.emplace(name_key(name, *version), version);
+    if (!is_new) by_name_.emplace_hint(by_name_.erase(at), name_key(name, *version), version);
+  }
+  totals_.bytes += stored_size(*version);
+}
+
+void Store::note_id(const Version& version) {
+  const std::string_view context = context_of(version.subject);
+  int32_t& highest = highest_ids_[{std::string(context), (version.id - 1) / kIdsInRange}].id;
+  highest = std::max(highest, version.id);
+  const auto is_main_context = [](const Version& one) {
+    return linked_subject(one.link, split_subject(one.subject).name) == one.subject;
+  };
+  if (links_.empty() || !totals_.overlap.empty() || !is_main_context(version)) return;
+  for (const VersionPtr& other : first_in_each_context(version.id)) {
+    if (other->guid != version.guid && is_main_context(*other))
+      totals_.overlap = fmt::format("{} and {} have given the id {} to different schemas", cluster_of(*other),
+                                    cluster_of(version), version.id);
+  }
+}
+
+std::vector<VersionPtr> Store::versions_of(std::string_view subject) const {
+  std::vector<VersionPtr> found;
+  for (auto at = versions_.lower_bound({subject, 0}); at != versions_.end() && at->first.first == subject;
+       ++at)
+    found.push_back(at->second);
+  return found;
+}
+
+std::vector<VersionPtr> Store::versions(std::string_view subject) const {
+  const Lock lock(mutex_);
+  return versions_of(subject);
+}
+
+VersionPtr Store::find(std::string_view subject, int32_t number) const {
+  const Lock lock(mutex_);
+  const auto found = versions_.find({subject, number});
+  return found == versions_.end() ? nullptr : found->second;
+}
+
+VersionPtr Store::resolve(const Version& from, const Reference& reference) const {
+  const std::string subject = from.subject_of(reference);
+  const Lock lock(mutex_);
+  for (auto [at, end] = displaced_.equal_range({subject, reference.version}); at != end; ++at) {
+    if (at->second.until > from.since) return at->second.version;
+  }
+  const auto after = versions_.upper_bound({subject, reference.version < 0 ? INT32_MAX : reference.version});
+  if (after == versions_.begin()) return nullptr;
+  const VersionPtr& found = std::prev(after)->second;
+  return found->subject == subject && found->number >= reference.version ? found : nullptr;
+}
+
+std::vector<VersionPtr> Store::referrers(const Version& version) const {
+  const Lock lock(mutex_);
+  const auto found = referrers_.find({version.subject, version.number});
+  if (found == referrers_.end()) return {};
+  std::vector<VersionPtr> all(found->second.begin(), found->second.end());
+  std::ranges::sort(all, {},
+                    [](const VersionPtr& one) { return std::tie(one->id, one->subject, one->number); });
+  return all;
+}
+
+std::vector<VersionPtr> Store::first_in_each_context(const SchemaName& name) const {
+  std::vector<VersionPtr> found;
+  for (auto at = by_name_.lower_bound({name, {}, {}, 0});
+       at != by_name_.end() && std::get<0>(at->first) == name;) {
+    found.push_back(at->second);
+    const std::string next_context = std::string(std::get<1>(at->first)) + '\0';
+    at = by_name_.lower_bound({name, next_context, {}, 0});
+  }
+  return found;
+}
+
+std::vector<VersionPtr> Store::in_each_context(const SchemaName& name) const {
+  const Lock lock(mutex_);
+  return first_in_each_context(name);
+}
+
+std::vector<VersionPtr> Store::in_context(const SchemaName& name, std::string_view context,
+                                          size_t most) const {
+  const Lock lock(mutex_);
+  std::vector<VersionPtr> found;
+  for (auto at = by_name_.lower_bound({name, context, {}, 0}); at != by_name_.end() && found.size() < most;
+       ++at) {
+    if (std::get<0>(at->first) != name || std::get<1>(at->first) != context) break;
+    found.push_back(at->second);
+  }
+  return found;
+}
+
+VersionPtr Store::in_subject(const SchemaName& name, std::string_view subject) const {
+  const Lock lock(mutex_);
+  const auto after = by_name_.upper_bound({name, context_of(subject), {subject, INT32_MAX}, INT32_MAX});
+  if (after == by_name_.begin()) return nullptr;
+  const auto& [key, version] = *std::prev(after);
+  return std::get<0>(key) == name && version->subject == subject ? version : nullptr;
+}
+
+std::vector<Store::Subject> Store::subjects(std::string_view prefix) const {
+  const Lock lock(mutex_);
+  std::vector<Subject> found;
+  for (auto at = versions_.lower_bound({prefix, 0}); at != versions_.end(); ++at) {
+    const Version& version = *at->second;
+    if (!version.subject.starts_with(prefix)) break;
+    if (found.empty() || found.back().name != version.subject) found.push_back({version.subject});
+    found.back().is_live |= !version.is_deleted;
+  }
+  return found;
+}
+
+bool Store::is_linked(std::string_view context) const {
+  const Lock lock(mutex_);
+  return std::ranges::any_of(links_, [name = context.substr(1)](const std::string& link) {
+    return name.starts_with(link) && (name.size() == link.size() || name[link.size()] == '.');
+  });
+}
+
+std::optional<Config> Store::config(std::string_view scope) const {
+  const Lock lock(mutex_);
+  return value_in(configs_, scope);
+}
+
+std::optional<Mode> Store::mode(std::string_view scope) const {
+  const Lock lock(mutex_);
+  return value_in(modes_, scope);
+}
+
+Store::HighestId Store::highest_id(std::string_view context, int32_t range) const {
+  const Lock lock(mutex_);
+  const auto found = highest_ids_.find({std::string(context), range});
+  return found == highest_ids_.end() ? HighestId{} : found->second;
+}
+
+std::vector<Record> Store::tombstones(const Key& key) const {
+  std::vector<Record> records = {{key.text(), std::nullopt}};
+  const Lock lock(mutex_);
+  if (const auto others = spellings_.find(key); others != spellings_.end()) {
+    for (const std::string& spelling : others->second) records.push_back({spelling, std::nullopt});
+  }
+  return records;
+}
+
+Store::Totals Store::totals() const {
+  const Lock lock(mutex_);
+  return totals_;
+}
+
+}  // namespace tributary::schema

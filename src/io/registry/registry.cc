@@ -1,0 +1,187 @@
+#include "tributary/registry/registry.h"
+
+#include <fmt/format.h>
+
+#include "own_topic.h"
+#include "tributary/base/text.h"
+#include "tributary/http/uri.h"
+#include "tributary/schema/names.h"
+
+namespace tributary::registry {
+namespace {
+
+using namespace std::chrono_literals;
+using Topics = Follower::Topics;
+
+constexpr auto kLongestCall = 10s;
+// For so long after a read, a schema is served by its id without another one. A permanent deletion waits as
+// long before it replies.
+constexpr auto kLease = 100ms;
+constexpr auto kLongestWaitWithHit = 1s;
+constexpr auto kStaleAfter = 1000ms, kStaleAfterMiss = 20ms;
+constexpr auto kFirstPause = 1ms, kLongestPause = 100ms;
+constexpr size_t kLongestTarget = 16 << 10;
+
+Result<schema::Request> request_of(const schema::Call& call) {
+  if (call.body.size() > schema::kLongestBody || call.target.size() > kLongestTarget)
+    return fail(Errc::kTooLarge, fmt::format("A request has at most {} bytes, and its URL {}",
+                                             schema::kLongestBody, kLongestTarget));
+  const auto malformed = fail(Errc::kInvalidArgument, "The URL has a % without two hex digits");
+  const std::string_view target = call.target;
+  const size_t mark = std::min(target.find('?'), target.size());
+  schema::Request request{call.method, {}, {}, call.body};
+  for (const std::string& part : split(target.substr(0, mark), '/')) {
+    auto decoded = http::decode_uri(part, '+');
+    if (!decoded) return malformed;
+    request.path.push_back(std::move(*decoded));
+  }
+  for (const std::string& part : split(target.substr(std::min(mark + 1, target.size())), '&')) {
+    const size_t equals = std::min(part.find('='), part.size());
+    const auto value = http::decode_uri(part.substr(std::min(equals + 1, part.size())));
+    if (!value) return malformed;
+    std::string& all = request.query[part.substr(0, equals)];
+    all.append(all.empty() ? "" : "\n").append(*value);
+  }
+  return request;
+}
+
+// A refusal from memory is not the last word, so it is not noted.
+class QuietRights final : public schema::Rights {
+ public:
+  explicit QuietRights(const schema::Rights& rights) : rights_(rights) {}
+  bool has(schema::Right right, std::string_view subject) const override {
+    return rights_.has(right, subject);
+  }
+  std::string deny(schema::Right, std::string_view) const override { return {}; }
+
+ private:
+  const schema::Rights& rights_;
+};
+
+bool removes_records(const schema::Outcome& outcome) {
+  return std::ranges::any_of(outcome.records, [](const schema::Record& record) { return !record.value; });
+}
+
+}  // namespace
+
+Registry::Registry(Host& host, schema::Site site, int16_t replicas)
+    : follower(host), host_(host), site_(std::move(site)), replicas_(replicas) {}
+
+Registry::Plan Registry::plan(const schema::Request& request, const schema::Rights& rights) {
+  Follower::State state = follower.state();
+  const std::string topic_id = state.topic ? state.topic->id.to_string() : "";
+  schema::Outcome outcome = schema::answer(request, rights, site_, *state.store, topic_id, cache_);
+  return {std::move(state), std::move(outcome)};
+}
+
+// An id never gets another schema. So it is also served while the topic cannot be read.
+std::optional<schema::Reply> Registry::from_memory(const schema::Request& request,
+                                                   const schema::Rights& rights) {
+  if (!request.asks_for_one_schema()) return std::nullopt;
+  follower.refresh(kLease / 2);
+  const auto asked_at = Clock::now();
+  auto [state, outcome] = plan(request, QuietRights(rights));
+  const bool is_recent = state.as_of && asked_at - *state.as_of < kLease;
+  if (outcome.reply.status != 200 || !(is_recent || state.is_failing)) return std::nullopt;
+  return std::move(outcome.reply);
+}
+
+std::optional<schema::Reply> Registry::call_at_once(const schema::Call& call, const schema::Rights& rights) {
+  const auto request = request_of(call);
+  if (!request || request->query.contains("format")) return std::nullopt;  // that may have to parse
+  return from_memory(*request, rights);
+}
+
+schema::Outcome Registry::call(const schema::Call& call, const schema::Rights& rights) {
+  const auto request = request_of(call);
+  if (!request)
+    return {
+        schema::error_reply(request.error().code == Errc::kTooLarge ? schema::kTooLarge : schema::kBadRequest,
+                            request.error().message)};
+  if (auto reply = from_memory(*request, rights)) return {std::move(*reply)};
+  auto outcome = read_and_answer(*request, rights);
+  if (outcome) return std::move(*outcome);
+  const int code = outcome.error().code == Errc::kUnsupported ? schema::kStoreFailed : schema::kTimedOut;
+  return {schema::error_reply(code, outcome.error().message)};
+}
+
+Result<schema::Outcome> Registry::read_and_answer(const schema::Request& request,
+                                                  const schema::Rights& rights) {
+  const auto deadline = Clock::now() + kLongestCall;
+  if (request.asks_for_one_schema()) {
+    std::ignore = follower.catch_up(Topics::kOwn, Clock::now() + kLongestWaitWithHit);
+    if (Plan hit = plan(request, QuietRights(rights)); hit.outcome.reply.status == 200)
+      return std::move(hit.outcome);
+  }
+  TRIBUTARY_TRY(follower.catch_up(request.asks_for_one_schema() ? Topics::kAll : Topics::kOwn, deadline));
+  Plan first = plan(request, rights);
+  if (first.outcome.records.empty()) return std::move(first.outcome);
+  TRIBUTARY_ASSIGN(schema::Outcome outcome, write(std::move(first), request, rights, deadline));
+  if (removes_records(outcome)) std::this_thread::sleep_for(kLease);
+  return outcome;
+}
+
+// If a write may have succeeded and the next plan has nothing left to do, it has.
+Result<schema::Outcome> Registry::write(Plan next, const schema::Request& request,
+                                        const schema::Rights& rights, Clock::time_point deadline) {
+  const Lock lock(writing_);
+  std::optional<schema::Outcome> in_doubt;
+  for (auto pause = 0ms;; pause = std::clamp(2 * pause, kFirstPause, kLongestPause)) {
+    Status written =
+        Clock::now() < deadline ? append(next) : fail(Errc::kBusy, "too many writes are waiting");
+    if (written) return std::move(next.outcome);
+    if (written.error().code == Errc::kIo) in_doubt = std::move(next.outcome);
+    if (written.error().code != Errc::kUnsupported && Clock::now() + kLongestPause < deadline) {
+      std::this_thread::sleep_for(pause);
+      written = follower.catch_up(Topics::kOwn, deadline);
+    }
+    if (!written)
+      return fail(written.error().code,
+                  written.error().message + (in_doubt ? "; the change may have been made" : ""));
+    next = plan(request, rights);
+    if (!next.outcome.records.empty()) continue;
+    const bool is_gone = request.method == "DELETE" && next.outcome.reply.status == 404;
+    return in_doubt && (is_gone || next.outcome.reply.body == in_doubt->reply.body) ? std::move(*in_doubt)
+                                                                                    : std::move(next.outcome);
+  }
+}
+
+Status Registry::append(const Plan& plan) {
+  if (!writer_) {
+    TRIBUTARY_ASSIGN(client::ClusterOptions options, host_.cluster());
+    writer_.emplace(std::move(options));
+  }
+  if (!plan.state.topic) {
+    const Status created = create_own_topic(*writer_, replicas_);
+    return fail(Errc::kBusy, created ? "the topic _schemas is being created" : created.error().message);
+  }
+  Status appended = append_at(*writer_, *plan.state.topic, plan.state.end, plan.outcome.records);
+  if (!appended && appended.error().code != Errc::kBusy) writer_.reset();
+  return appended;
+}
+
+Result<schema::Choice> Registry::choose(const schema::SchemaName& name, std::string_view subject) {
+  const Follower::State state = follower.state();
+  auto choice = schema::choose(*state.store, name, subject, site_.origins_of);
+  follower.refresh(choice ? kStaleAfter : kStaleAfterMiss);
+  if (!choice && !state.as_of) return fail(Errc::kBusy, "the schemas have not been loaded yet");
+  return choice;
+}
+
+// A link's filter names the link's context, but the source may have copied the record from a third cluster.
+Result<schema::SchemaPtr> Registry::parsed(const schema::SchemaName& name, std::string_view subject) {
+  auto choice = choose(name, subject);
+  if (const auto [context, plain] = schema::split_subject(subject); !choice && !context.empty())
+    choice = choose(name, plain);
+  TRIBUTARY_TRY(choice);
+  return cache_.parsed(*follower.state().store, *choice->version);
+}
+
+Result<schema::SchemaPtr> Registry::Finder::find(const schema::SchemaName& name, std::string_view subject) {
+  auto schema = registry_.parsed(name, subject);
+  if (schema || !may_wait_) return schema;
+  TRIBUTARY_TRY(registry_.follower.catch_up(Topics::kAll, Clock::now() + kLongestCall));
+  return registry_.parsed(name, subject);
+}
+
+}  // namespace tributary::registry
