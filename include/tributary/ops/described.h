@@ -31,14 +31,14 @@ struct Comparison {
   std::vector<link::LinkDefinition> links;  // as described, with the values of the brokers' variables
   std::shared_ptr<const link::MirrorTopics> mirrors;
 };
-// Compares versions, settings, link definitions, topics, users, rules and quotas. Changes nothing.
+// Compares versions, settings, link definitions, topics, users, rules, quotas and schemas. Changes nothing.
 Result<Comparison> compare_cluster(Session& session, const platform::Expected& expected);
 
 // Fails with kExists if the cluster that has answered is another one.
 Status check_cluster_id(const Metadata& metadata, const platform::Cluster& described);
 
-// Does what apply_declarations() does, and sets the definitions of links. Reports each difference that is
-// left.
+// Does what apply_declarations() does, registers schemas, and sets the definitions of links. Reports each
+// difference that is left.
 Result<std::vector<AppliedDifference>> apply_description(Session& session, const platform::Expected& expected,
                                                          bool dry_run);
 

@@ -3,6 +3,7 @@
 #pragma once
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -10,6 +11,7 @@
 
 #include "tributary/config/load.h"
 #include "tributary/config/yaml_tree.h"
+#include "tributary/schema/schema.h"
 
 namespace tributary::platform {
 
@@ -17,6 +19,7 @@ inline constexpr int kClientsPort = 9092;
 inline constexpr int kInternalPort = 9192;
 inline constexpr int kControllerPort = 9093;
 inline constexpr int kAdminPort = 9644;
+inline constexpr int kSchemasPort = 8081;
 // Only reserved: the files of the clusters have no listeners on these.
 inline constexpr int kTlsPort = 9094;
 inline constexpr int kOutsidePort = 9095;
@@ -54,6 +57,15 @@ struct Declaration {
   config::YamlNode fields;
 };
 
+// What must be a version of a subject.
+struct DescribedSchema {
+  std::string subject;
+  schema::Type type = schema::Type::kAvro;
+  std::string text = {};
+  std::map<std::string, std::string> references = {};  // by name, the subjects of earlier ones
+  std::string compatibility = {};                      // empty: the description does not say
+};
+
 struct Cluster {
   // A DNS label. Its files, secrets, links and mirrors are named after it, so it never changes.
   std::string name;
@@ -74,6 +86,8 @@ struct Cluster {
   std::vector<Declaration> users;
   std::vector<config::YamlNode> acls;
   std::vector<config::YamlNode> quotas;
+  std::optional<int64_t> schema_ids;  // its range; null if it has no schema registry
+  std::vector<DescribedSchema> schemas;
   std::vector<Declaration> links;  // named like the clusters that they copy from
   // For each link, the declared topics of its source that its flows select. True if one takes all partitions.
   std::map<std::string, std::map<std::string, bool>> copied_topics;

@@ -27,6 +27,7 @@ struct Expected {
   std::map<std::string, ExpectedSetting> settings;
   config::Declarations declarations;
   std::vector<ExpectedLink> links;
+  std::vector<DescribedSchema> schemas;
 };
 
 // The users get their passwords from the folder `secrets`. If it is empty, they get an error in their place.

@@ -122,6 +122,8 @@ TracedFile region_file(const Cluster& cluster) {
       fmt::arg("clients", kClientsPort), fmt::arg("internal", kInternalPort),
       fmt::arg("controller", kControllerPort), fmt::arg("admin", kAdminPort),
       fmt::arg("replicas", cluster.replicas), fmt::arg("needed", (cluster.replicas + 1) / 2)));
+  if (cluster.schema_ids && !cluster.is_closed())
+    file.add_defaults("schema.registry.anonymous.role: operate\n");
   file.add_map("# The archive and the settings of the description.", cluster.settings, 0);
   file.add_map(
       "# The cluster creates what is missing, and never deletes anything because of a file.\ntopics:",
@@ -145,11 +147,21 @@ YamlNode link_credentials(const Cluster& source, const Cluster& target) {
                   source.position);
 }
 
+std::string registry_users(const Cluster& cluster) {
+  std::string users;
+  for (const Declaration& user : cluster.users) {
+    if (!user.name.starts_with(kLinkUserPrefix))
+      users += fmt::format(" {}:${{{}}}", user.name, password_variable(user.name));
+  }
+  return users.empty() ? "" : fmt::format("schema.registry.users:{}\n", users);
+}
+
 TracedFile closed_file(const Description& description, const Cluster& cluster) {
   FileWriter file(fmt::format("config/closed/{}-closed.yaml", cluster.name), cluster);
   file.add_defaults(fmt::format(kClosedTemplate, fmt::arg("cluster", cluster.name),
                                 fmt::arg("node", cluster.node_user),
                                 fmt::arg("login", fmt::format(kNodeLogin, cluster.node_user))));
+  if (cluster.schema_ids) file.add_defaults(registry_users(cluster));
   file.add_map("users:", cluster.users);
   file.add_list("acls:", cluster.acls);
   file.add_list("quotas:", cluster.quotas);

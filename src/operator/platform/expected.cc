@@ -54,6 +54,7 @@ Expected expected_of(const Description& description, const Cluster& cluster,
   Expected expected;
   RE2::PartialMatch(description.version, R"((\d+\.\d+\.\d+))", &expected.version);
   expected.is_closed = cluster.is_closed();
+  expected.schemas = cluster.schemas;
   const config::Values values =
       load_files(known, traced_cluster_files(description, known), expected.declarations).values;
   expected.settings = expected_settings(cluster, values);

@@ -11,7 +11,7 @@ namespace tributary::platform {
 namespace {
 
 constexpr size_t kMostClusters = 200;
-constexpr int64_t kMostBrokers = 500;
+constexpr int64_t kMostBrokers = 500, kLastIdRange = 20;
 constexpr Form kIdForm{R"(\w[\w-]{20}[AQgw])", "a cluster id has 22 characters; leave it out to get one"};
 constexpr Form kPlaceForm{R"(\w[\w./-]{0,62})", "use up to 63 letters, digits and _./-"};
 constexpr Form kHostForm{
@@ -24,16 +24,16 @@ constexpr Form kUserForm{R"([A-Za-z][\w.@-]{0,99})", "use letters, digits and _.
 
 // Settings that a field of the description decides, and that field.
 constexpr std::pair<std::string_view, std::string_view> kDecidedSettings[] = {
-    {"cluster.id", "id"},       {"default.replication.factor", "replicas"},
-    {"broker.rack", "zones"},   {"node.id", "hosts"},
-    {"broker.id", "hosts"},     {"topics", "topics"},
-    {"users", "users"},         {"acls", "acls"},
-    {"quotas", "quotas"},       {"links", "links"},
-    {"tributary.link", "links"}};
+    {"cluster.id", "id"},        {"default.replication.factor", "replicas"},
+    {"broker.rack", "zones"},    {"node.id", "hosts"},
+    {"broker.id", "hosts"},      {"topics", "topics"},
+    {"users", "users"},          {"acls", "acls"},
+    {"quotas", "quotas"},        {"links", "links"},
+    {"tributary.link", "links"}, {"schema.registry.id.range", "schema_ids"}};
 
 std::vector<std::string_view> shared_fields() {
   return {"region",   "zones",   "size",   "replicas", "hosts", "bootstrap", "names",
-          "settings", "archive", "topics", "users",    "acls",  "quotas"};
+          "settings", "archive", "topics", "users",    "acls",  "quotas",    "schemas"};
 }
 
 // A later entry takes the place of an earlier one with its name.
@@ -86,6 +86,7 @@ class ClusterReader {
     add_settings("", field_of(layer, "settings"));
     add_settings("tributary.archive.", field_of(layer, "archive"));
     merge_into(reader_, topics_, map_node(reader_.entries(field_of(layer, "topics"))));
+    merge_into(reader_, schemas_, map_node(reader_.entries(field_of(layer, "schemas"))));
     std::ranges::move(Reader::items(field_of(layer, "acls")), std::back_inserter(cluster_.acls));
     std::ranges::move(Reader::items(field_of(layer, "quotas")), std::back_inserter(cluster_.quotas));
     for (const YamlNode& user : Reader::items(field_of(layer, "users")))
@@ -103,6 +104,7 @@ class ClusterReader {
     if (const YamlNode* zones = reader_.required(fields, "zones")) read_zones(*zones);
     if (const YamlNode* hosts = reader_.required(fields, "hosts")) read_hosts(*hosts);
     read_names(fields);
+    read_registry(fields);
     // The names that Marathon and Kubernetes give the brokers.
     add_name("*.marathon.mesos");
     add_name(fmt::format("{}-{}.marathon.l4lb.thisdcos.directory", platform, cluster_.name));
@@ -111,6 +113,26 @@ class ClusterReader {
   }
 
  private:
+  void read_registry(const YamlNode& fields) {
+    cluster_.schemas = read_schemas(reader_, schemas_);
+    const YamlNode* range = field_of(fields, "schema_ids");
+    cluster_.schema_ids = reader_.number(range, 0, kLastIdRange);
+    const auto has_port = [&] {
+      return std::ranges::count(cluster_.settings, "schema.registry.listen", &Declaration::name) > 0;
+    };
+    if (range == nullptr && (has_port() || !cluster_.schemas.empty()))
+      reader_.error(cluster_.position,
+                    fmt::format("the schema registry of cluster {} needs a range of ids; add \"schema_ids\" "
+                                "with a number that no other cluster has",
+                                cluster_.title));
+    if (!cluster_.schema_ids) return;
+    cluster_.settings.push_back({"schema.registry.id.range", *range});
+    if (!has_port())
+      cluster_.settings.push_back(
+          {"schema.registry.listen",
+           text_node(fmt::format("0.0.0.0:${{PORT_SCHEMAS:-{}}}", kSchemasPort), range->position)});
+  }
+
   void read_size(const YamlNode& fields) {
     reader_.allow_only(fields, {"brokers", "cpus", "memory", "disk"});
     Size& size = cluster_.size;
@@ -202,7 +224,7 @@ class ClusterReader {
   Reader& reader_;
   Cluster& cluster_;
   std::vector<Declaration> fields_;
-  YamlNode topics_;
+  YamlNode topics_, schemas_;
 };
 
 const Declaration* kind_of(Reader& reader, const YamlNode& cluster, const std::vector<Declaration>& kinds) {
@@ -228,6 +250,7 @@ void check_distinct(Reader& reader, const Description& description) {
     claim("name " + cluster.title);
     if (cluster.name != cluster.title) claim("name " + cluster.name);
     claim("id " + cluster.id);
+    if (cluster.schema_ids) claim(fmt::format("schema_ids {}", *cluster.schema_ids));
     for (const std::string& host : cluster.hosts) claim("host " + host);
   }
 }
@@ -242,7 +265,7 @@ Members read_clusters(Reader& reader, const YamlNode& root, Description& descrip
     members.try_emplace(name);
   }
   auto own_fields = shared_fields();
-  own_fields.insert(own_fields.end(), {"kind", "id", "formerly"});
+  own_fields.insert(own_fields.end(), {"kind", "id", "formerly", "schema_ids"});
   for (const auto& [name, fields] : reader.entries(reader.required(root, "clusters"))) {
     const size_t index = description.clusters.size();
     if (index == kMostClusters) {

@@ -2,6 +2,7 @@
 #include <re2/re2.h>
 
 #include "steps.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::platform {
 namespace {
@@ -104,6 +105,9 @@ class SecretsReader {
     add(target, link_variable(source.name), name + "-from-" + source.name, link.position).copy_of = original;
     source.users.push_back({user, user_fields(user, link.position)});
     add_link_rules(user, link, source);
+    if (target.schema_ids)
+      source.acls.push_back(link_rule(user, {"read", "describe_configs"}, "topic",
+                                      text_node(std::string(wire::kSchemasTopic), link.position)));
     const auto reverse = std::ranges::find(source.links, target.name, &Declaration::name);
     if (reverse != source.links.end()) add_failback_rules(user, *reverse, source);
   }

@@ -11,6 +11,8 @@ namespace tributary::platform {
 using Members = std::map<std::string, std::vector<size_t>, std::less<>>;
 
 Members read_clusters(Reader& reader, const YamlNode& root, Description& description);
+// Is called by read_clusters(). Each schema must parse.
+std::vector<DescribedSchema> read_schemas(Reader& reader, const YamlNode& schemas);
 void read_links(Reader& reader, const YamlNode& root, const Members& members, Description& description);
 // Also gives each link a user with the rights that it needs at its source.
 void read_secrets(Reader& reader, const YamlNode& root, Description& description);

@@ -143,7 +143,7 @@ void check_rule(Reader& reader, const YamlNode& rule, const TopicsOfCluster& top
   if (may_create || is_of_a_link(rule) || topics.empty()) return;
   for (const YamlNode& topic : Reader::items(field_of(rule, "topic"))) {
     const std::string name = replaced(topic.text, "@archive:", "");
-    if (name == "*" || name.starts_with("__") || has_variable(name)) continue;
+    if (name == "*" || name.starts_with("__") || name.starts_with("@schema:") || has_variable(name)) continue;
     const auto next = topics.lower_bound(name);
     const bool matches =
         next != topics.end() && (is_prefixed(rule) ? next->first.starts_with(name) : next->first == name);

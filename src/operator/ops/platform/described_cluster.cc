@@ -2,6 +2,7 @@
 
 #include "links/link_store.h"
 #include "platform/described_links.h"
+#include "platform/described_schemas.h"
 #include "topics/declared_facts.h"
 
 namespace tributary::ops {
@@ -81,6 +82,7 @@ Result<Comparison> compare_cluster(Session& session, const platform::Expected& e
     comparison.links.push_back(std::move(link.wanted));
   }
   TRIBUTARY_TRY(add_declarations(session, expected.declarations, comparison.deviations));
+  std::ranges::move(compare_schemas(session, expected.schemas), std::back_inserter(comparison.deviations));
   return comparison;
 }
 
@@ -90,6 +92,7 @@ Result<std::vector<AppliedDifference>> apply_description(Session& session, const
   TRIBUTARY_ASSIGN(const auto brokers, read_broker_facts(session, expected));
   TRIBUTARY_ASSIGN(auto applied,
                    apply_declarations(session, expected.declarations, {.dry_run = dry_run, .hints = false}));
+  std::ranges::move(apply_schemas(session, expected.schemas, dry_run), std::back_inserter(applied));
   for (const platform::ExpectedLink& described : expected.links) {
     const LinkComparison link = compare_link(brokers, described, expected.is_closed);
     const auto is_remark = [](const Deviation& one) { return one.weight == Weight::kRemark; };
