@@ -70,7 +70,7 @@ install: programs    ## copy the programs, manual pages, completions and the uni
 	@cmake --install build/release --prefix $(PREFIX) --strip
 
 optimized: tools    ## both programs in build/optimized, the broker with profile-guided and link-time optimization
-	@$(BUILD) tributaryd tributary tributary_loadgen
+	@$(BUILD) tributaryd tributary tributary_loadgen filter_cost
 	@JOBS=$(JOBS) packaging/optimize
 
 package: $(if $(IS_PLAIN),programs,optimized)    ## make a Debian package, build/tributary_*.deb; OPTIMIZE=0 skips `make optimized`

@@ -1,5 +1,9 @@
 """The rows of links: 8 partitions of 380-byte JSON records in batches of 64 KiB, copied from one broker to another."""
-from compare import machine
+import json
+import subprocess
+
+from compare import machine, subjects
+from compare.broker import Broker
 from compare.link import Linked
 from compare.rows import GB, KIB, Figure, Row, amount
 
@@ -25,10 +29,19 @@ def copy(flow):
     return measure
 
 
+def filter_on_avro(broker: Broker) -> dict:
+    """The figures of the filter that compares worst."""
+    lines = subprocess.run([broker.loadgen_program.with_name("filter_cost")], capture_output=True, text=True, check=True).stdout
+    worst = max(map(json.loads, lines.splitlines()), key=lambda one: one["avro_ns"] / one["json_ns"])
+    return {"avro": worst["avro_ns"], "json": worst["json_ns"]}
+
+
 LINK_ROWS = [
     Row("link-mirror", "link, topics as they are; beside MirrorMaker 2", copy({"mode": "mirror"}),
         [Figure(GB, "CPU-s/GB", 0.067), Figure(ALONE, "the same alone", absolute=2)], kind=Linked),
     Row("link-gather", "link, half of the records by a JSON filter; beside MirrorMaker 2 without one",
         copy({"mode": "gather", "into": "all", "filter": 'json("/event") == "win" and json("/device/geo/country") == "US"'}),
         [Figure(GB, "CPU-s/GB", 0.125), Figure(ALONE, "the same alone", absolute=4)], kind=Linked),
+    Row("filter-avro", "a filter on Avro, beside the same record as JSON", filter_on_avro,
+        [Figure("avro", "ns/record", 1.0, peer="json"), Figure("json", "ns/record as JSON")], alone=True, subjects=(subjects.OURS,)),
 ]

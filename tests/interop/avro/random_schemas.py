@@ -29,7 +29,8 @@ class Schemas:
         return self.random.random() < share
 
     def type(self, depth: int, space: str) -> Any:
-        kind = self.random.choice(["primitive"] * 4 + ["logical", "enum", "fixed", "name"] + ["record", "union", "union", "array", "map"] * (depth > 0))
+        nested = ["record", "union", "union", "array", "map"] if depth > 0 else []
+        kind = self.random.choice(["primitive"] * 4 + ["logical", "enum", "fixed", "name", *nested])
         if kind == "name" and self.names:
             name = self.random.choice(self.names)
             return name.removeprefix(f"{space}.") if self.chance(0.5) and name.rpartition(".")[0] == space else name

@@ -24,6 +24,7 @@ struct Pairing {
   };
   std::vector<Cause> causes;
   bool is_told = false;
+  size_t height = 0;  // the longest chain of inner pairs
 };
 
 bool is_promoted(Kind reader, Kind writer) {
@@ -58,6 +59,10 @@ class TypeComparison {
       ++depth_;
       find_causes(reader, writer, causes);
       --depth_;
+      size_t& height = place->second.height;
+      for (const Pairing::Cause& cause : causes)
+        if (cause.inner != nullptr) height = std::max(height, cause.inner->height + 1);
+      if (height > kDeepestComparison) steps_left_ = -1;
       place->second.causes = std::move(causes);
     }
     return place->second.causes.empty() ? nullptr : &place->second;

@@ -90,8 +90,6 @@ class Input {
   }
 
  private:
-  static constexpr size_t kLongestDecimal = 127;  // bytes; a double can be as large
-
   bool refuse(const char* fault) {
     fault_ = fault;
     return false;
@@ -120,7 +118,7 @@ class Input {
   }
 
   bool is_short_enough(const Node& type, std::string_view bytes) {
-    return type.logical != Logical::kDecimal || bytes.size() <= kLongestDecimal ||
+    return type.logical != Logical::kDecimal || std::ssize(bytes) <= kLongestDecimal ||
            refuse("a decimal has more than 127 bytes");
   }
 

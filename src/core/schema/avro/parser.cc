@@ -22,7 +22,7 @@ constexpr std::string_view kTypeAttributes[] = {"type",  "name",   "namespace", 
                                                 "items", "values", "fields",    "symbols", "size"};
 constexpr std::string_view kFieldAttributes[] = {"name", "type", "doc", "default", "order", "aliases"};
 constexpr int32_t kLargestSize = INT32_MAX - 8;  // of an array in Java
-constexpr size_t kLongestSpace = 1000;           // each type in a namespace has a copy of it
+constexpr size_t kLongestSpace = 255;            // each type in a namespace has a copy of it
 
 std::optional<Kind> kind_named(std::string_view name) {
   const auto* found = std::ranges::find(kKindNames, name == "error" ? "record" : name);
@@ -66,7 +66,7 @@ void take_logical_type(const JsonTree& json, Node& node) {
   formats::ValueSchema::Type type{.kind = node.kind, .size = node.size};
   const JsonTree* scale = json.find("scale");
   formats::set_logical_type(*name, count_of(json.find("precision")), scale ? count_of(scale) : 0, type);
-  if (type.precision > kMostDecimalDigits) return;
+  if (type.precision > kMostDecimalDigits || node.size > kLongestDecimal) return;
   node.logical = type.logical;
   node.precision = type.precision;
   node.scale = type.scale;

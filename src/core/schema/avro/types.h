@@ -13,8 +13,9 @@ using Kind = formats::ValueSchema::Kind;
 using Logical = formats::ValueSchema::Logical;
 using formats::kKindNames;
 
-// A decimal with more digits counts as its underlying type, because no reader of JSON takes it for a number.
+// A longer decimal counts as its underlying type, because no reader of JSON takes it for a number.
 inline constexpr int32_t kMostDecimalDigits = 300;
+inline constexpr int32_t kLongestDecimal = 127;  // bytes
 
 struct Name {
   std::string space;
