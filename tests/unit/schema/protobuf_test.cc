@@ -146,6 +146,11 @@ TEST(Protobuf, RefusesBadSchemasWithoutLogging) {
   EXPECT_THAT(refusal("option (a)" + times(10000, ".(a)") + " = 1;"), HasSubstr("100 parts"));
   EXPECT_THAT(refusal("message " + times(1000, "A") + " {}"), HasSubstr("512 characters"));
   EXPECT_THAT(refusal("message A { reserved " + times(10000, "1,") + "1; }"), HasSubstr("too many numbers"));
+  std::string wide = "import 'google/protobuf/descriptor.proto'; message W { repeated W w = 1;";
+  for (int i = 2; i < 5000; ++i) wide += fmt::format("optional W w{0} = {0};", i);
+  wide += "} extend google.protobuf.FileOptions { optional W w = 5000; } option (w) = {";
+  EXPECT_EQ(refusal(wide + "w {} };"), "accepted");
+  EXPECT_THAT(refusal(wide + times(100'000, "w {}") + "};"), HasSubstr("too many custom options"));
   EXPECT_EQ(testing::internal::GetCapturedStderr(), "");
 }
 

@@ -44,7 +44,7 @@ class KeywordReader {
   const Node* compile(const Json& json, const std::string& steps) {
     if (!status_) return nullptr;
     auto node = read_part_(json, steps);
-    if (!node) status_ = tl::unexpected(std::move(node).error());
+    if (!node) status_ = tl::unexpected(node.error());
     return node.value_or(nullptr);
   }
   const Node* part(const char* keyword, Draft since = Draft::k4) {

@@ -13,6 +13,7 @@ namespace {
 
 constexpr const char* kOwnPath = "default";  // clients expect this name in a descriptor
 constexpr size_t kDeepestImport = 100, kLongestImports = 8 * kLongestSchema;
+constexpr size_t kMostOptionFields = 1 << 23;
 
 // A file in a pool of its own, with copies of all that it imports.
 struct Compiled {
@@ -135,6 +136,7 @@ class Linker {
     open_.push_back(path);
     for (const std::string& imported : source.imported_paths()) TRIBUTARY_TRY(provide(imported));
     open_.pop_back();
+    TRIBUTARY_TRY(check_options(source.option_cost()));
     auto file = source.build(path, pool_);
     if (!file && !open_.empty())
       return invalid(fmt::format("in '{}': {}", printable(path), file.error().message));
@@ -143,6 +145,16 @@ class Linker {
   }
 
  private:
+  // The options of imported files are not read again, but their types may be used.
+  Status check_options(const OptionCost& cost) {
+    most_fields_ = std::max(most_fields_, cost.most_fields);
+    has_extensions_ |= cost.has_extensions;
+    if (!open_.empty() || !has_extensions_ || cost.messages * most_fields_ <= kMostOptionFields) return {};
+    return fail(
+        Errc::kTooLarge,
+        fmt::format("the schema has too many custom options beside a message of {} fields", most_fields_));
+  }
+
   Status provide(const std::string& path) {
     if (linked_.contains(path)) return {};
     const auto reference = references_.find(path);
@@ -158,7 +170,7 @@ class Linker {
       return fail(Errc::kTooLarge,
                   fmt::format("the imported files have more than {} bytes", kLongestImports));
     Source source;
-    source.copy(*reference->second->file);
+    TRIBUTARY_TRY(source.copy(*reference->second->file));
     TRIBUTARY_TRY(link(path, source));
     return {};
   }
@@ -167,7 +179,8 @@ class Linker {
   std::map<std::string, const Compiled*> references_;
   std::vector<std::string> open_;
   std::set<std::string> linked_;
-  size_t imported_bytes_ = 0;
+  size_t imported_bytes_ = 0, most_fields_ = 0;
+  bool has_extensions_ = false;
 };
 
 Result<Compiled> compile(std::string_view text, const std::vector<Import>& imports) try {

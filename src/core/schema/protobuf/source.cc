@@ -69,10 +69,11 @@ Status check_tokens(std::string_view text, Complaints& complaints) {
 // Walks through all declarations. Their depth is limited by the brackets, or by the library's reader.
 class CostCheck {
  public:
-  explicit CostCheck(bool is_text) : is_text_(is_text) {}
+  CostCheck(bool is_text, OptionCost& options) : is_text_(is_text), options_(options) {}
 
   Status check(const pb::Message& part, size_t scope) {
     const Message* type = part.GetDescriptor();
+    note_options(part);
     if (type == pb::UninterpretedOption::descriptor())
       return is_text_ ? Status() : invalid("the descriptor has an option that no compiler has resolved");
     const pb::Reflection& reflection = *part.GetReflection();
@@ -101,7 +102,21 @@ class CostCheck {
   }
 
  private:
+  void note_options(const pb::Message& part) {
+    if (const auto* option = pb::DynamicCastToGenerated<pb::UninterpretedOption>(&part)) {
+      const auto opens = [](char c) { return c == '{' || c == '<'; };
+      options_.messages += option->name_size() + std::ranges::count_if(option->aggregate_value(), opens);
+    } else if (const auto* message = pb::DynamicCastToGenerated<pb::DescriptorProto>(&part)) {
+      options_.most_fields = std::max<size_t>(options_.most_fields, message->field_size());
+    } else if (const auto* field = pb::DynamicCastToGenerated<pb::FieldDescriptorProto>(&part)) {
+      options_.has_extensions |= field->has_extendee() && field->has_type_name();
+    } else if (!is_text_ && part.GetDescriptor()->name().ends_with("Options")) {
+      options_.messages += part.ByteSizeLong() / 2;
+    }
+  }
+
   const bool is_text_;
+  OptionCost& options_;
   size_t range_checks_ = 0;
 };
 
@@ -114,7 +129,12 @@ Status Source::read(std::string_view text) {
   TRIBUTARY_TRY(bytes ? read_descriptor(*bytes) : read_text(text));
   file_.clear_name();
   file_.clear_source_code_info();
-  return CostCheck(!bytes).check(file_, 0);
+  return CostCheck(!bytes, option_cost_).check(file_, 0);
+}
+
+Status Source::copy(const File& file) {
+  file.CopyTo(&file_);
+  return CostCheck(false, option_cost_).check(file_, 0);
 }
 
 Status Source::read_text(std::string_view text) {

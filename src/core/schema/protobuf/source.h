@@ -7,13 +7,21 @@
 
 namespace tributary::schema::protobuf {
 
+// The library reads the value of a custom option into messages, each with room for all fields of its type.
+struct OptionCost {
+  size_t messages = 0;  // at most, in the options of a file
+  size_t most_fields = 0;
+  bool has_extensions = false;  // else options have only the small built-in types
+};
+
 class Source {
  public:
   // Reads a .proto file, or a FileDescriptorProto in base64.
   Status read(std::string_view text);
-  void copy(const File& file) { file.CopyTo(&file_); }
+  Status copy(const File& file);
 
   const pb::RepeatedPtrField<std::string>& imported_paths() const { return file_.dependency(); }
+  const OptionCost& option_cost() const { return option_cost_; }
   // The pool must have the imported files.
   Result<const File*> build(const std::string& path, pb::DescriptorPool& pool);
 
@@ -23,6 +31,7 @@ class Source {
 
   pb::FileDescriptorProto file_;
   pb::compiler::SourceLocationTable places_;
+  OptionCost option_cost_;
 };
 
 }  // namespace tributary::schema::protobuf
