@@ -16,6 +16,7 @@ struct Spelling {
 // For words that stand where a verb should.
 constexpr Spelling kOtherVerbs[] = {
     {"", "registry", "use 'tributary schema'"},
+    {"schema", "registry", "use a verb of 'tributary schema'"},
     {"", "security", "use 'tributary acl' or 'tributary user'"},
     {"cluster", "config",
      "use 'tributary config get NAME --broker ID', or 'config set --cluster NAME=VALUE'"},
@@ -95,7 +96,7 @@ std::vector<std::string> respell(const CLI::App& program, std::vector<std::strin
   }
   if (wrong.word == "version" && wrong.command == "tributary") {
     *verb = "--version";
-  } else if (wrong.word == "registry" && wrong.command == "tributary") {
+  } else if (wrong.word == "registry") {
     respell_registry(words, wrong.index);
   } else if ((wrong.word == "consume" || wrong.word == "produce") && wrong.command == "tributary topic") {
     words.erase(std::find(std::make_reverse_iterator(verb), words.rend(), "topic").base() - 1);

@@ -113,9 +113,21 @@ Result<std::string> DeliveryFaults::explain_size(const std::string& topic, const
 // One bad record fails its whole batch.
 Result<std::string> DeliveryFaults::explain_invalid_record(const std::string& topic, bool has_key) {
   TRIBUTARY_ASSIGN(const std::string policy, topic_config(topic, "cleanup.policy"));
-  if (policy.find("compact") == std::string::npos) return std::string();
-  return std::string(has_key ? "the topic is compacted, and another record of the same batch has no key"
-                             : "the topic is compacted and takes no records without a key");
+  const bool is_compacted = policy.find("compact") != std::string::npos;
+  if (is_compacted && !has_key)
+    return std::string("the topic is compacted and takes no records without a key");
+  std::vector<std::string> rules;
+  for (const auto& [part, option] : {std::pair("key", "--key-subject"), std::pair("value", "--subject")}) {
+    const std::string demand = topic_config(topic, fmt::format("schema.validation.{}", part)).value_or("");
+    if (demand == "registered" || demand == "subject")
+      rules.push_back(
+          fmt::format("the topic's schema.validation.{1} is '{2}', so each {1} of a batch needs such a "
+                      "schema; give {3} {0}-{1}",
+                      topic, part, demand, option));
+  }
+  if (is_compacted)
+    rules.emplace_back("the topic is compacted, and another record of the same batch has no key");
+  return fmt::to_string(fmt::join(rules, "; or "));
 }
 
 Result<std::string> DeliveryFaults::explain_timestamp(const std::string& topic) {

@@ -46,7 +46,7 @@ Result<SchemaVerdict> ask_verdict(Session& session, const std::string& subject,
 Result<std::vector<int32_t>> versions_to_delete(Session& session, const SchemaDeleteOptions& options) {
   const std::string list =
       subject_path(options.subject) + (options.permanent ? "/versions?deleted=true" : "/versions");
-  TRIBUTARY_ASSIGN(const auto all, ask_numbers(session.registry(), list));
+  TRIBUTARY_ASSIGN(auto all, ask_numbers(session.registry(), list));
   if (!options.version) return all;
   const int32_t number = *options.version == kLatestVersion && !all.empty() ? all.back() : *options.version;
   if (std::ranges::binary_search(all, number)) return std::vector{number};
@@ -94,7 +94,7 @@ Result<SchemaSetting> change_setting(Session& session, const SettingRoute& route
                 fmt::format("'{}' is none of {}", printable(options.value), fmt::join(route.values, ", ")));
   if (options.reset && (options.subject.empty() || !value.empty()))
     return fail(Errc::kInvalidArgument, "a reset needs a subject, and takes no value");
-  TRIBUTARY_ASSIGN(const SchemaSetting before, ask_setting(session, route, options.subject));
+  TRIBUTARY_ASSIGN(SchemaSetting before, ask_setting(session, route, options.subject));
   if (options.reset ? before.is_inherited : value.empty()) return before;
   if (options.dry_run) {
     TRIBUTARY_ASSIGN(const SchemaSetting after,
@@ -162,7 +162,7 @@ Json to_json(const DeletedSchemas& deleted) {
 
 Result<DeletedSchemas> schema_delete(Session& session, const SchemaDeleteOptions& options) {
   TRIBUTARY_ASSIGN(auto versions, versions_to_delete(session, options));
-  const DeletedSchemas deleted{options.subject, std::move(versions), options.permanent};
+  DeletedSchemas deleted{options.subject, std::move(versions), options.permanent};
   if (options.dry_run) {
     foresee_deletion(session, deleted);
     return deleted;
