@@ -251,6 +251,7 @@ SUITES = [
     Suite(3, "security", 600, f"{SHARED}/cluster/apache-kafka jars && {SHARED}/security/run --cluster {CLUSTER}",
           f"{SHARED}/security java", SECURITY, once=True),
     script(1, "interop/clients/secure-clients", 900, KAFKA, "java"),
+    script(7, "interop/clients/schema-clients", 400, needs="foreign", paths=rooms("core/schema")),
     Suite(7, "streams-classic", 500, "examples/streams-demo --protocol classic", "java"),
     Suite(7, "connect", 400, "tests/interop/clients/exactly-once connect", "java"),
     Suite(7, "flink", 500, "tests/interop/clients/exactly-once flink", "java"),
