@@ -115,6 +115,8 @@ class Site:
         name, host = f"{broker.cluster}-{broker.number}", broker.host
         settings = {"listeners": f"CLIENTS://{host}:9092,INTERNAL://{host}:9192,CONTROLLER://{host}:9093",
                     "admin.listen": f"{host}:9644", "log.dirs": self.directory / "data" / name, "network.threads": shards}
+        if "schema_ids" in self.description["clusters"][broker.cluster]:
+            settings["schema.registry.listen"] = f"{host}:8081"
         files = ["--config", f"config/regions/{broker.cluster}.yaml", "--config", f"config/closed/{broker.cluster}-closed.yaml"]
         wrapper = [*(self.network.command(broker.number) if self.network else []), *DIES_WITH_US]
         broker.process = Daemon([*files, *options_for(settings)], self.directory / f"{name}.log", self.environment(broker), wrapper,

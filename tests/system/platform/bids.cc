@@ -2,7 +2,8 @@
 // ones in the centre. It prints its counts as a line of JSON each second, until it is killed.
 //
 // Standard input has the plan: {"rate", "seconds", "age_ms", "centre": CLIENT, "regions": [{"producer":
-// CLIENT, "consumer": CLIENT}]}. A CLIENT is an object with settings of librdkafka.
+// CLIENT, "consumer": CLIENT, "schemas": [ID, ID]}]}. A CLIENT is an object with settings of librdkafka. The
+// bids are Avro, and the ids are those of bid-1.avsc and bid-2.avsc in that region.
 #include <fmt/format.h>
 #include <librdkafka/rdkafkacpp.h>
 
@@ -12,14 +13,14 @@
 #include "tributary/base/assert.h"
 #include "tributary/base/clock.h"
 #include "tributary/base/json.h"
-#include "tributary/base/parse_number.h"
+#include "tributary/formats/avro_encoding.h"
 
 namespace {
 
 using nlohmann::json;
 using namespace tributary;
 
-constexpr size_t kBidBytes = 380;
+constexpr size_t kBidBytes = 380, kIdBytes = 5;
 constexpr uint64_t kOneWinIn = 10;
 constexpr int64_t kLongestDelayMs = 60'000;
 
@@ -55,6 +56,7 @@ struct Delays {
 struct Region : RdKafka::DeliveryReportCb {
   std::unique_ptr<RdKafka::Producer> producer;
   std::unique_ptr<RdKafka::KafkaConsumer> consumer;
+  std::array<int32_t, 2> schemas{};
   uint64_t sent = 0, acknowledged = 0, failed = 0;
   Tally read, wins;
   Delays delays;
@@ -94,24 +96,32 @@ std::unique_ptr<RdKafka::KafkaConsumer> make_consumer(const json& settings) {
   return consumer;
 }
 
-// The same arguments give the same text, so a reader can compare every byte.
-std::string bid_text(size_t region, uint64_t number) {
+// The same arguments give the same bytes, so a reader can compare them all. The versions of the schema take
+// turns, as in an upgrade of the bidders.
+std::string bid_bytes(size_t region, uint64_t number, const std::array<int32_t, 2>& schemas) {
   uint64_t mix = (number + 1) * 0x9e3779b97f4a7c15ULL + region;
   const auto next = [&] { return (mix = mix * 6364136223846793005ULL + 1442695040888963407ULL) >> 16; };
-  const std::array draws{next(), next(), next(), next(), next()};
-  std::string text = fmt::format(
-      R"({{"region":{},"number":{},"event":"{}","auction":"{:012x}","campaign":{},"price":{:.3f},)"
-      R"("currency":"USD","site":"news-{}.example","slot":{{"width":300,"height":250}},"device":"{:012x}","token":")",
-      region, number, number % kOneWinIn == 0 ? "win" : "loss", draws[0], draws[1] % 5000,
-      static_cast<double>(draws[2] % 9000) / 1000, draws[3] % 20000, draws[4]);
-  while (text.size() < kBidBytes) fmt::format_to(std::back_inserter(text), "{:012x}", next());
-  text.resize(kBidBytes - 2);
-  return text + "\"}";
-}
-
-uint64_t number_after(std::string_view text, std::string_view name) {
-  text.remove_prefix(std::min(text.size(), text.find(name) + name.size()));
-  return parse_number<uint64_t>(text.substr(0, text.find(','))).value_or(UINT64_MAX);
+  const size_t version = number / kOneWinIn % 2;
+  std::vector<uint8_t> bid(kIdBytes);
+  store_be(&bid[1], schemas[version]);
+  const auto put_number = [&](uint64_t value) { formats::put_long(bid, static_cast<int64_t>(value)); };
+  const auto put_text = [&](std::string_view text) { formats::put_bytes(bid, as_bytes(text)); };
+  put_number(region);
+  put_number(number);
+  put_number(number % kOneWinIn == 0 ? 0 : 1);
+  put_text(fmt::format("{:012x}", next()));
+  put_number(next() % 5000);
+  std::array<uint8_t, 2> price{};
+  store_be(price.data(), static_cast<uint16_t>(number % 9000));
+  formats::put_bytes(bid, price);
+  if (version == 1) put_text("EUR");
+  put_text(fmt::format("news-{}.example", next() % 20000));
+  put_number(300);
+  put_number(250);
+  std::string token;
+  while (token.size() < kBidBytes) fmt::format_to(std::back_inserter(token), "{:012x}", next());
+  put_text(token.substr(0, kBidBytes - bid.size() - 2));  // its length takes two bytes
+  return std::string(as_text(bid));
 }
 
 class Auction {
@@ -125,6 +135,7 @@ class Auction {
     for (size_t i = 0; i < regions_.size(); ++i) {
       regions_[i].producer = make_client<RdKafka::Producer>(plan["regions"][i].at("producer"), &regions_[i]);
       regions_[i].consumer = make_consumer(plan["regions"][i].at("consumer"));
+      plan["regions"][i].at("schemas").get_to(regions_[i].schemas);
     }
   }
 
@@ -159,7 +170,7 @@ class Auction {
   bool send_next() {
     const size_t index = sent_ % regions_.size();
     Region& region = regions_[index];
-    std::string bid = bid_text(index, region.sent);
+    std::string bid = bid_bytes(index, region.sent, region.schemas);
     const auto code =
         region.producer->produce("bids", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
                                  bid.data(), bid.size(), nullptr, 0, due_ms(sent_) - age_ms_, nullptr);
@@ -183,8 +194,12 @@ class Auction {
 
   // Returns false if nobody has sent this record, or if it should not have come to this consumer.
   bool count(std::string_view bid, const RdKafka::KafkaConsumer& consumer) {
-    const uint64_t index = number_after(bid, "\"region\":"), number = number_after(bid, "\"number\":");
-    if (index >= regions_.size() || number >= regions_[index].sent || bid != bid_text(index, number))
+    if (bid.size() != kBidBytes) return false;
+    formats::AvroInput fields(as_bytes(bid).subspan(kIdBytes));
+    const auto index = static_cast<uint64_t>(fields.take_long()),
+               number = static_cast<uint64_t>(fields.take_long());
+    if (index >= regions_.size() || number >= regions_[index].sent ||
+        bid != bid_bytes(index, number, regions_[index].schemas))
       return false;
     Region& region = regions_[index];
     if (&consumer == region.consumer.get()) {
