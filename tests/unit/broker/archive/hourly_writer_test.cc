@@ -91,6 +91,34 @@ TEST_P(HourlyWriterTest, SchemaInTheDirectory_MakesTypedFields) {
   EXPECT_TRUE(eventually([&] { return broker.metric("tributary_archive_hourly_unparsed_total") == 1; }));
 }
 
+TEST_P(HourlyWriterTest, RegisteredSchema_MakesTypedFieldsUnlessThatIsOff) {
+  constexpr const char* kFlight =
+      R"({"schema": "{\"type\":\"record\",\"name\":\"F\",\"fields\":[{\"name\":\"origin\",\"type\":\"string\"}]}"})";
+  const std::string value = std::string("\0\0\0\0\1\x0e", 6) + "Kennedy";
+  size_t rows = 0;
+  for (const std::string is_on : {"false", "true"}) {
+    auto all = hourly();
+    all.insert(all.end(), {"schema.registry.listen=127.0.0.1:0", "tributary.archive.hourly.topics=true,false",
+                           "tributary.archive.hourly.registered.schemas=" + is_on});
+    RunningBroker broker(all, archive());
+    const schema::Call call{"POST", "/subjects/" + is_on + "-value/versions", kFlight};
+    schema::Reply reply;
+    // The registry of a new cluster refuses while the broker looks for an earlier cluster in the archive.
+    ASSERT_TRUE(eventually([&] {
+      reply = broker.broker().call_registry(call, {{}, "127.0.0.1", true});
+      return reply.status == 200;
+    })) << reply.body;
+    Client client = broker.client();
+    wire::BatchBuilder builder({});
+    builder.append(kFirstHour, std::nullopt, as_bytes(value));
+    ASSERT_EQ(produce(client, create_topic(client, is_on), builder.build()).error, ErrorCode::kNone);
+    ++rows;
+    ASSERT_TRUE(eventually([&] { return count("Kennedy") == rows; }));
+    EXPECT_EQ(count(R"("name":"origin")"), rows - 1);
+    EXPECT_EQ(count(value), 1u);
+  }
+}
+
 TEST_P(HourlyWriterTest, SchemaThatCannotBeLookedFor_HoldsTheFilesBack) {
   for (const bool is_loop : {false, true}) {
     const TempDirectory root;
