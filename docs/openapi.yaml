@@ -388,6 +388,29 @@ paths:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/SettingsOutcome'}}}}}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/topics/{topic}/trim:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: trimTopic
+      tags: [topics]
+      summary: Delete the records before an offset or a time
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              required: [offset]
+              properties:
+                offset: {type: string, description: 'The first one to keep: a number, `end` or `@TIME`.'}
+                partitions: {type: string, description: 'Such as `0,1`; by default all.'}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/TrimmedPartition'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/topics/{topic}/clients:
     parameters:
       - {$ref: '#/components/parameters/topic'}
@@ -551,6 +574,28 @@ paths:
       summary: The lag of a group over time, or null if it was not measured
       responses:
         '200': {description: Found., content: {application/json: {schema: {anyOf: [{$ref: '#/components/schemas/Lag'}, {type: 'null'}]}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/groups/{group}/offsets:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    delete:
+      operationId: deleteOffsets
+      tags: [groups]
+      summary: Delete the offsets of topics that no member reads
+      requestBody:
+        content:
+          application/json:
+            schema:
+              allOf: [{$ref: '#/components/schemas/Change'}]
+              type: object
+              required: [topics]
+              properties:
+                topics: {type: array, items: {type: string}, description: 'Each is `TOPIC` or `TOPIC:0,1`.'}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DeletedOffset'}}}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/groups/{group}/seek:
@@ -1914,6 +1959,19 @@ components:
       properties:
         prior_offset: {type: [integer, 'null']}
         new_offset: {type: integer}
+        error: {$ref: '#/components/schemas/ErrorName'}
+    DeletedOffset:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [error]
+      properties:
+        error: {$ref: '#/components/schemas/ErrorName'}
+    TrimmedPartition:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [start_offset, error]
+      properties:
+        start_offset: {type: [integer, 'null'], format: int64}
         error: {$ref: '#/components/schemas/ErrorName'}
     DeletedGroup:
       type: object

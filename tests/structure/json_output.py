@@ -33,14 +33,14 @@ ROWS = """\
 `topic create` | array of {CreatedTopic}
 `topic delete` | array of {DeletedTopic}
 `topic add-partitions` | array of {NamedOutcome}
-`topic trim-prefix` | array of `topic partition start_offset error`
+`topic trim-prefix` | array of {TrimmedPartition}
 `config list`, `get` | array of `resource_type resource_name`, `configs` ({Setting})
 `config set`, `unset`, `topic alter-config` | array of {SettingsOutcome}
 `group list` | array of {GroupRow reason activity}; with `--lag` also `total_lag total_deleted_unread reason`
 `group describe` | array of {Group}
 `group seek` | array of {MovedOffset}
 `group delete` | array of {DeletedGroup}
-`group offset-delete` | array of `topic partition error`
+`group offset-delete` | array of {DeletedOffset}
 `txn describe` | {Transaction}
 `txn list` | {Transactions}
 `txn abort` | {FencedProducer}; with `--topic`: array of {AbortedTransaction}

@@ -61,6 +61,7 @@ Result<std::vector<DeletedGroup>> group_delete(Session& session, const GroupDele
 struct GroupOffsetDeleteOptions {
   std::string group;
   std::vector<std::string> topics;  // topic or topic:0,1
+  bool dry_run = false;
 };
 struct DeletedOffset {
   PartitionId id;

@@ -38,6 +38,12 @@ Reply delete_group(Call& call) {
   return call.named(options.groups.names).dry_run(options.dry_run).run(ops::group_delete, options);
 }
 
+Reply delete_offsets(Call& call) {
+  ops::GroupOffsetDeleteOptions options;
+  call.named(options.group).need("topics", options.topics).dry_run(options.dry_run);
+  return call.run(ops::group_offset_delete, options);
+}
+
 Reply post_abort(Call& call) {
   ops::TxnAbortOptions options;
   std::optional<int32_t> partition;
@@ -54,6 +60,7 @@ constexpr Route kGroupRoutes[] = {
     {"GET", "/v1/groups/*", "group describe", get_group},
     {"DELETE", "/v1/groups/*", "group delete", delete_group},
     {"GET", "/v1/groups/*/lag", "", get_lag},
+    {"DELETE", "/v1/groups/*/offsets", "group offset-delete", delete_offsets},
     {"POST", "/v1/groups/*/seek", "group seek", post_seek},
     {"GET", "/v1/transactions", "txn list", without_options<ops::txn_list>},
     {"POST", "/v1/transactions/abort", "txn abort", post_abort},

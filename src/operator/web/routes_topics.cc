@@ -58,6 +58,20 @@ Reply post_partitions(Call& call) {
   return call.run(ops::topic_add_partitions, options);
 }
 
+Reply post_trim(Call& call) {
+  ops::TopicTrimOptions options;
+  bool dry_run = false;
+  call.named(options.topics.names).need("offset", options.offset).take("partitions", options.partitions);
+  call.command.add_flag("--no-confirm");
+  TRIBUTARY_TRY(check_topic(call.dry_run(dry_run)));
+  TRIBUTARY_ASSIGN(const auto trims, ops::plan_trims(call.session, options));
+  if (!dry_run) return ops::to_json(ops::trim_partitions(call.session, trims));
+  ops::note_trimmed_records(call.session, trims);
+  Json planned = Json::array();
+  for (const ops::PlannedTrim& trim : trims) planned.push_back(to_json(ops::TrimmedPartition{trim.id, trim.offset}));
+  return planned;
+}
+
 template <typename Known>
 void add_help(Json& setting, const Known* known) {
   if (known == nullptr) return;
@@ -143,6 +157,7 @@ constexpr Route kTopicRoutes[] = {
     {"DELETE", "/v1/topics/*", "topic delete", delete_topic},
     {"GET", "/v1/topics/*/partitions", "topic describe", get_partitions},
     {"POST", "/v1/topics/*/partitions", "topic add-partitions", post_partitions},
+    {"POST", "/v1/topics/*/trim", "topic trim-prefix", post_trim},
     {"GET", "/v1/topics/*/clients", "topic clients", get_clients},
     {"GET", "/v1/topics/*/settings", "config list", get_topic_settings},
     {"PATCH", "/v1/topics/*/settings", "topic alter-config", patch_topic_settings},

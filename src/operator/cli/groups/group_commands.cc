@@ -72,6 +72,7 @@ void add_deletes(CLI::App& group, Session& session) {
   offsets.add_option("group,--group", which.group, "The group")->type_name("GROUP")->required();
   add_list(offsets, "-t,--topic,--topics", which.topics, "TOPIC", "TOPIC for all partitions, or TOPIC:0,1")
       ->required();
+  offsets.add_flag("-d,--dry,--dry-run", which.dry_run, "Only show what would be deleted");
 }
 
 void add_seek(CLI::App& group, Session& session) {

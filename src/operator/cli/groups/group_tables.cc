@@ -98,10 +98,10 @@ void print_deleted_groups(Output& out, const std::vector<DeletedGroup>& groups,
 }
 
 void print_deleted_offsets(Output& out, const std::vector<DeletedOffset>& offsets,
-                           const GroupOffsetDeleteOptions&) {
+                           const GroupOffsetDeleteOptions& options) {
   Table table({"TOPIC", "PARTITION", "STATUS"});
   for (const auto& [id, error] : offsets) {
-    if (error == wire::ErrorCode::kNone) table.add({id.first, std::to_string(id.second), "OK"});
+    if (error == wire::ErrorCode::kNone) table.add({id.first, std::to_string(id.second), options.dry_run ? "VALID" : "OK"});
   }
   print_rows(out, table);
 }

@@ -8,34 +8,10 @@ import { Text } from "../text/Text";
 import { Status } from "../ui/Badge";
 import { Button } from "../ui/Button";
 import { Icon, IconName } from "../ui/Icon";
+import { GoToButton } from "./GoTo";
 import { href } from "./route";
+import { SECTIONS } from "./sections";
 import { chooseTheme, Theme, theme } from "./theme";
-
-const SECTIONS: { title?: string; entries: [view: string, title: string, icon: IconName][] }[] = [
-  {
-    entries: [
-      ["", "Overview", "overview"],
-      ["map", "Map", "map"],
-    ],
-  },
-  {
-    title: "Data",
-    entries: [
-      ["topics", "Topics", "topics"],
-      ["groups", "Groups", "groups"],
-      ["transactions", "Transactions", "transactions"],
-      ["archive", "Archive", "archive"],
-      ["dead-letters", "Dead letters", "letter"],
-    ],
-  },
-  {
-    title: "Cluster",
-    entries: [
-      ["brokers", "Brokers", "brokers"],
-      ["access", "Access", "key"],
-    ],
-  },
-];
 
 const THEMES: [Theme, string, IconName][] = [
   ["system", "System theme", "screen"],
@@ -149,6 +125,7 @@ export function Sidebar({ view }: { view: string }) {
         <Button kind="quiet" icon="menu" label="Menu" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)} />
       </div>
       <nav aria-label="Views">
+        <GoToButton />
         {SECTIONS.map(({ title, entries }) => (
           <div key={title ?? ""}>
             {title && <p>{title}</p>}

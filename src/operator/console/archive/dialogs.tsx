@@ -1,9 +1,15 @@
-import { useState } from "react";
+import { ReactNode, useState } from "react";
+import { pathOf } from "../api/client";
 import { isObject } from "../api/json";
+import { useResource } from "../api/resource";
+import { Link } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeDialog } from "../change/ChangeDialog";
+import { ForgedOrigin } from "../dead_letters/ForgedOrigin";
+import { DeleteLink } from "../map/dialogs";
+import { isDone } from "../map/link";
 import { TopicField } from "../topics/TopicField";
-import { closeDialog } from "../ui/Dialog";
+import { closeDialog, openDialog } from "../ui/Dialog";
 import { Check, Choices, Select, TextField } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 
@@ -13,14 +19,23 @@ export interface Selection {
   filter?: string;
 }
 
-function Follow({ link }: { link: unknown }) {
-  if (typeof link !== "string") return null;
+function Follow({ link }: { link: string }) {
+  const { data } = useResource<Link>(pathOf("links", link), 1000);
+  const isOver = data && isDone(data) && !data.partitions.some(({ reason }) => reason);
   return (
     <p>
-      The brokers copy the records now.{" "}
+      {isOver ? "All records are copied." : "The brokers copy the records now."}{" "}
       <a href={href(["map"], { link })} onClick={closeDialog}>
         Follow the progress
       </a>
+      {isOver && (
+        <>
+          , or{" "}
+          <button className="link" onClick={() => openDialog(<DeleteLink name={link} />)}>
+            delete its link
+          </button>
+        </>
+      )}
     </p>
   );
 }
@@ -42,9 +57,11 @@ interface ReplayProps {
   selection: Selection;
   /** Where dead letters say that they came from. */
   origin?: string;
+  onSent?: () => void;
+  children?: ReactNode;
 }
 
-export function ReplayDialog({ topic, selection, origin }: ReplayProps) {
+export function ReplayDialog({ topic, selection, origin, onSent, children }: ReplayProps) {
   const [into, setInto] = useState(origin ?? "");
   const [keepsTimes, setKeepsTimes] = useState(false);
   const [rule, setRule] = useState("");
@@ -57,15 +74,12 @@ export function ReplayDialog({ topic, selection, origin }: ReplayProps) {
       allowsFailures
       about={`The brokers copy each chosen record once. The originals stay in ${topic}, so doing this again copies them again.`}
       call={into ? { method: "POST", path: "v1/replay", body } : null}
-      after={(result) => <Follow link={isObject(result) && result.link} />}
+      after={(result) => isObject(result) && typeof result.link === "string" && <Follow link={result.link} />}
+      onApplied={onSent}
     >
+      {children}
       <TopicField label="Into the topic" value={into} onChange={setInto} />
-      {origin && (
-        <Notice
-          tone="warn"
-          text="This target comes from the records' headers, which any producer can forge. Check it."
-        />
-      )}
+      {origin && <ForgedOrigin />}
       <Select label="Partition of each copy" value={rule} choices={RULES} onChange={setRule} />
       <Check
         label="Keep the timestamps, even if the target's retention then deletes the copies soon"

@@ -109,6 +109,8 @@ interface Props {
   pin?: Pin;
   /** Adds to what is shown after the change. */
   after?: (result: unknown) => ReactNode;
+  /** Runs as soon as the change is made. */
+  onApplied?: () => void;
   /** Runs when the dialog closes after the change. */
   onDone?: () => void;
   children?: ReactNode;
@@ -116,9 +118,9 @@ interface Props {
 
 /** Every change goes through this dialog: first its dry run, then the change itself. */
 export function ChangeDialog(props: Props) {
-  const { title, verb, call, about, confirm, allowsFailures, pin, after, onDone, children } = props;
+  const { title, verb, call, about, confirm, allowsFailures, pin, after, onApplied, onDone, children } = props;
   const { forced, isForced, setForced } = useForce(call);
-  const { busy, preview, applied, run } = useChange(forced, pin);
+  const { busy, preview, applied, run } = useChange(forced, pin, onApplied);
   const [typed, setTyped] = useState("");
   const firstRun = useRef(run);
   const end = useRef<HTMLDivElement>(null);

@@ -23,7 +23,7 @@ async function attempt(call: Call, more: Call["body"]): Promise<Outcome> {
 }
 
 /** The two steps of a change. A dry run counts only for the very request that it has tried, and only once. */
-export function useChange(call: Call | null, pin?: Pin) {
+export function useChange(call: Call | null, pin?: Pin, onApplied?: () => void) {
   const [busy, setBusy] = useState<"preview" | "apply" | null>(null);
   const [lastPreview, setPreview] = useState<Outcome | null>(null);
   const [applied, setApplied] = useState<Outcome | null>(null);
@@ -39,6 +39,7 @@ export function useChange(call: Call | null, pin?: Pin) {
     setPreview(step === "preview" ? outcome : null);
     if (step === "apply") {
       setApplied(outcome);
+      if (!outcome.error) onApplied?.();
       refreshAll();
     } else if (!outcome.error) {
       setApplied((last) => (last?.error && isUnanswered(last.error) ? last : null));

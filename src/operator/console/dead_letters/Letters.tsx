@@ -10,29 +10,67 @@ import { useScan } from "../records/useScan";
 import { integer, largest, plural, sum } from "../text/format";
 import { Text, visible } from "../text/Text";
 import { dateTime } from "../text/time";
+import { Badge } from "../ui/Badge";
 import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
-import { Segments } from "../ui/fields";
+import { Choices, Segments } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 import { Card } from "../ui/Panel";
 import { Meter } from "../ui/Stats";
+import { rememberSent, useLastSent } from "./sent";
 
 interface Props {
   topic: string;
   from?: string;
+  /** The search has seen all records of the span. */
+  isCounted: boolean;
 }
 
-function sendBack({ topic, from }: Props, groups: DeadLetters[]) {
+function Amount({ topic, isCounted, groups }: Props & { groups: DeadLetters[] }) {
+  const sent = useLastSent(
+    topic,
+    groups.map(({ filter }) => filter),
+  );
+  const amount = plural(
+    sum(groups, ({ count }) => count),
+    "record",
+  );
+  return (
+    <>
+      <Notice
+        tone="info"
+        text={`This sends ${isCounted ? "" : "at least "}${amount} back, and those that have come since the search.`}
+      />
+      {sent && (
+        <Notice
+          tone="warn"
+          text={`You have sent ${plural(sent.count, "record")} of this kind back at ${dateTime(sent.time)} UTC. They may be sent again.`}
+        />
+      )}
+    </>
+  );
+}
+
+function sendBack(scope: Props, groups: DeadLetters[]) {
+  const { topic, from } = scope;
   const filter = groups.map((group) => (groups.length > 1 ? `(${group.filter})` : group.filter)).join(" or ");
   openDialog(
-    <ReplayDialog topic={topic} origin={groups[0]?.topic ?? ""} selection={{ from, filter: filter || undefined }} />,
+    <ReplayDialog
+      topic={topic}
+      origin={groups[0]?.topic ?? ""}
+      selection={{ from, filter: filter || undefined }}
+      onSent={() => rememberSent(topic, groups)}
+    >
+      <Amount {...scope} groups={groups} />
+    </ReplayDialog>,
   );
 }
 
 function Reason({ group, most, ...scope }: Props & { group: DeadLetters; most: number }) {
   const isOpen = useParam("example") === group.filter;
   const { reason, count, first_time, last_time, filter, example } = group;
+  const sent = useLastSent(scope.topic, [filter]);
   return (
     <li>
       <div className="reason">
@@ -46,13 +84,21 @@ function Reason({ group, most, ...scope }: Props & { group: DeadLetters; most: n
           </p>
           <span className="muted">
             {dateTime(first_time)} to {dateTime(last_time)} UTC
-          </span>
+          </span>{" "}
+          {sent && (
+            <Badge tone="good">
+              {integer(sent.count)} sent back at {dateTime(sent.time)}
+            </Badge>
+          )}
         </div>
         <div className="tools">
           <a className="button quiet" href={hrefWith({ example: isOpen ? null : filter })} aria-expanded={isOpen}>
             Example
           </a>
-          <a className="button quiet" href={href(["topics", scope.topic, "records"], { filter, from: scope.from })}>
+          <a
+            className="button quiet"
+            href={href(["topics", scope.topic, "records"], { filter, from: scope.from, origin: group.topic })}
+          >
             Records
           </a>
           <ChangeButton icon="replay" label={`Send back: ${visible(reason)}`} onClick={() => sendBack(scope, [group])}>
@@ -65,26 +111,24 @@ function Reason({ group, most, ...scope }: Props & { group: DeadLetters; most: n
   );
 }
 
+const SPANS: Choices<string> = [
+  ["-1h", "1 hour"],
+  ["-1d", "1 day"],
+  ["-7d", "7 days"],
+  ["", "All"],
+];
+
 export function Letters({ topic }: { topic: string }) {
   const since = useParam("since");
   const [round, setRound] = useState(0);
-  const scope = { topic, from: since || undefined };
-  const scan = useScan(topic, { mode: "dead_letters", from: scope.from }, round);
+  const from = since || undefined;
+  const scan = useScan(topic, { mode: "dead_letters", from }, round);
+  const scope = { topic, from, isCounted: isComplete(scan) && scan.unscanned.length === 0 };
   const groups = [...scan.dead_letters].sort((a, b) => b.count - a.count);
   const most = largest(groups, ({ count }) => count) ?? 1;
   const ungrouped = scan.matched - sum(groups, ({ count }) => count);
   const spans = (
-    <Segments
-      label="Span"
-      value={since}
-      onChange={(value) => setParams({ since: value })}
-      choices={[
-        ["-1h", "1 hour"],
-        ["-1d", "1 day"],
-        ["-7d", "7 days"],
-        ["", "All"],
-      ]}
-    />
+    <Segments label="Span" value={since} onChange={(value) => setParams({ since: value })} choices={SPANS} />
   );
   return (
     <>

@@ -14,7 +14,7 @@ import { Panel } from "../ui/Panel";
 import { Meter } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { Tabs, TopicLink, View } from "../ui/View";
-import { DeleteGroup, ResetOffsets } from "./dialogs";
+import { DeleteGroup, DeleteOffsets, ResetOffsets } from "./dialogs";
 import { DeletedUnread, GroupState } from "./group";
 import { ReasonNotice } from "./reason";
 
@@ -71,11 +71,16 @@ const MEMBER_COLUMNS: Column<Member>[] = [
 function Tables({ described, tab }: { described: Resource<Group>; tab: string }) {
   const listing = useListing();
   const isMembers = tab === "members";
+  const name = described.data?.group;
   return (
     <Panel
       title={isMembers ? "Members" : "Offsets"}
       of={described}
       lead={<SearchBox label={isMembers ? "Search members" : "Search topics"} listing={listing} />}
+      tools={
+        !isMembers &&
+        name && <ChangeButton onClick={() => openDialog(<DeleteOffsets group={name} />)}>Delete offsets</ChangeButton>
+      }
     >
       {(group) =>
         isMembers ? (

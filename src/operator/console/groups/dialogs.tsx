@@ -16,6 +16,8 @@ const TARGETS: Choices<Target> = [
   ["shift", "Some records away"],
 ];
 
+const TOPICS_HINT = "With blanks between them. orders:0,1 names two partitions.";
+
 const INPUTS = {
   time: { label: "Time (UTC)", placeholder: TIME_EXAMPLE, optionOf: (text: string) => ({ to: `@${text}` }) },
   offset: { label: "Offset", placeholder: "100", optionOf: (text: string) => ({ to_offset: withoutCommas(text) }) },
@@ -45,10 +47,27 @@ export function ResetOffsets({ group }: { group: string }) {
       <TextField
         label="Topics"
         placeholder="All that the group has offsets for"
-        hint="With blanks between them. orders:0,1 names two partitions."
+        hint={TOPICS_HINT}
         value={topics}
         onChange={setTopics}
       />
+    </ChangeDialog>
+  );
+}
+
+export function DeleteOffsets({ group }: { group: string }) {
+  const [text, setText] = useState("");
+  const topics = text.split(/\s+/).filter(Boolean);
+  return (
+    <ChangeDialog
+      title={`Delete offsets of ${group}`}
+      verb="Delete offsets"
+      about="This ends the lag in topics that the group no longer reads."
+      call={
+        topics.length > 0 ? { method: "DELETE", path: pathOf("groups", group, "/offsets"), body: { topics } } : null
+      }
+    >
+      <TextField label="Topics" hint={TOPICS_HINT} value={text} onChange={setText} />
     </ChangeDialog>
   );
 }

@@ -16,7 +16,7 @@ import { Column, Table } from "../ui/Table";
 import { TopicLink } from "../ui/View";
 import { AuditNotice } from "./audit";
 import { CancelPromotion, ChangeLink, DeleteLink, LinkAction } from "./dialogs";
-import { flowsOf, Flow, isDone, isLocal, lagOf, LinkState, toneOf } from "./link";
+import { flowsOf, Flow, isDone, isLocal, isPromoted, lagOf, LinkState, toneOf } from "./link";
 
 const isStuck = ({ state }: LinkPartition) => state === "failed" || state === "stalled";
 const standsStill = (one: LinkPartition) => isStuck(one) || one.state === "stopped";
@@ -120,6 +120,9 @@ function Details({ link }: { link: Link }) {
   return (
     <>
       {reason && <Notice tone={toneOf(state)} text={sentence(reason)} />}
+      {isPromoted(link) && (
+        <Notice tone="info" text="All its mirrors are promoted. It copies only new topics that its flows select." />
+      )}
       {!isLocal(link) && <AuditNotice audit={link.audit} />}
       {isLocal(link) &&
         isDone(link) &&
@@ -185,7 +188,7 @@ export function LinkPanel({ name }: { name: string }) {
         detail={
           link.data && (
             <>
-              <LinkState state={link.data.state} />
+              <LinkState state={isPromoted(link.data) ? "promoted" : link.data.state} />
               {!isLocal(link.data) && (
                 <code className="gloss">
                   <Text>{link.data.source[0] ?? ""}</Text>

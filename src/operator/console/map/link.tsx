@@ -31,6 +31,9 @@ export function isDone(link: Link): boolean {
   return pairs.size >= replay.offsets.length * (spreads ? (replay.into_partitions ?? 1) : 1);
 }
 
+export const isPromoted = ({ state, partitions }: Link) =>
+  state === "running" && partitions.length > 0 && partitions.every((one) => one.state === "promoted");
+
 /** Null if it is unknown for one of the partitions. */
 export function lagOf(partitions: LinkPartition[]): number | null {
   const copied = partitions.filter(({ state }) => state !== "promoted");

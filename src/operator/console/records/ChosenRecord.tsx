@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from "react";
 import { pathOf, withQuery } from "../api/client";
 import { useResource } from "../api/resource";
 import { KafkaRecord, SearchResult } from "../api/schema";
-import { setParams } from "../app/route";
+import { setParams, useParam } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
@@ -27,6 +27,7 @@ export function ChosenRecord({ topic, id, listed }: { topic: string; id: string;
   const fetched = useResource<SearchResult>(kept ? null : path, HOUR);
   const record = kept ?? listed ?? fetched.data?.records.find((one) => idOf(one) === id);
   const aside = useRef<HTMLElement>(null);
+  const origin = useParam("origin") || undefined;
 
   useEffect(() => aside.current?.focus({ preventScroll: true }), []);
 
@@ -47,8 +48,11 @@ export function ChosenRecord({ topic, id, listed }: { topic: string; id: string;
         <h2>Record</h2>
         <div className="tools">
           {record && (
-            <ChangeButton icon="replay" onClick={() => openDialog(<ProduceDialog topic={topic} original={record} />)}>
-              Send again
+            <ChangeButton
+              icon="replay"
+              onClick={() => openDialog(<ProduceDialog topic={topic} original={record} backTo={origin} />)}
+            >
+              {origin ? "Send back" : "Send again"}
             </ChangeButton>
           )}
           <Button kind="quiet" icon="close" label="Close the record" onClick={close} />

@@ -3,6 +3,7 @@ import { asApiError, pathOf } from "../api/client";
 import { Field, KafkaRecord } from "../api/schema";
 import { Store } from "../api/store";
 import { ChangeDialog } from "../change/ChangeDialog";
+import { ForgedOrigin } from "../dead_letters/ForgedOrigin";
 import { toBase64 } from "../text/bytes";
 import { bytes } from "../text/format";
 import { TopicField } from "../topics/TopicField";
@@ -119,11 +120,18 @@ function Headers({ headers, onChange }: { headers: Header[]; onChange: (headers:
   );
 }
 
-export function ProduceDialog({ topic, original }: { topic: string; original?: KafkaRecord }) {
+interface Props {
+  topic: string;
+  original?: KafkaRecord;
+  /** Where the original, a dead letter, says that it came from. */
+  backTo?: string;
+}
+
+export function ProduceDialog({ topic, original, backTo }: Props) {
   const wholeHeaders =
     original?.headers.filter(({ key, value }) => key.text !== undefined && !key.cut && !value?.cut) ?? [];
   const lost = (original?.header_count ?? 0) - wholeHeaders.length;
-  const [target, setTarget] = useState(topic);
+  const [target, setTarget] = useState(backTo ?? topic);
   const [partition, setPartition] = useState("");
   const [headers, setHeaders] = useState(
     wholeHeaders.map(({ key, value }) => ({ key: key.text ?? "", value: draftOf(value) })),
@@ -159,6 +167,7 @@ export function ProduceDialog({ topic, original }: { topic: string; original?: K
           onChange={setPartition}
         />
       </Row>
+      {target === backTo && <ForgedOrigin />}
       <DraftField label="Key" {...key.props} />
       {key.notice}
       <DraftField label="Value" rows={5} {...value.props} />

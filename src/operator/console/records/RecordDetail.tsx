@@ -4,7 +4,7 @@ import { useSession } from "../api/cluster";
 import { Field, KafkaRecord } from "../api/schema";
 import { bytes, capital, integer, plural } from "../text/format";
 import { Text } from "../text/Text";
-import { preciseTime } from "../text/time";
+import { localTime, preciseTime } from "../text/time";
 import { hex } from "../text/bytes";
 import { Button, CopyButton } from "../ui/Button";
 import { Segments } from "../ui/fields";
@@ -91,6 +91,7 @@ function HeaderText({ field }: { field: Field | null }) {
 
 export function RecordDetail({ topic, record }: Props) {
   const { partition, offset, timestamp, headers, header_count } = record;
+  const local = localTime(timestamp);
   return (
     <div className="record">
       <dl className="facts">
@@ -106,6 +107,12 @@ export function RecordDetail({ topic, record }: Props) {
           <dt>Time (UTC)</dt>
           <dd>{preciseTime(timestamp)}</dd>
         </div>
+        {local && (
+          <div>
+            <dt>Your time</dt>
+            <dd>{local}</dd>
+          </div>
+        )}
       </dl>
       <Part topic={topic} record={record} name="key" />
       <Part topic={topic} record={record} name="value" />

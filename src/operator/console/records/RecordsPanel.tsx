@@ -5,11 +5,13 @@ import { useStore } from "../api/store";
 import { setParams, useParam } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { integer } from "../text/format";
+import { Text } from "../text/Text";
 import { preciseTime } from "../text/time";
 import { Button } from "../ui/Button";
 import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
 import { ChosenRecord } from "./ChosenRecord";
+import { columnsOf, FieldCells } from "./columns";
 import { ExportDialog } from "./ExportDialog";
 import { FieldLine } from "./FieldView";
 import { Narrow } from "./narrow";
@@ -21,6 +23,7 @@ import { SearchForm, useSearchOptions } from "./SearchForm";
 import { RunningScan, useScan } from "./useScan";
 
 const RecordRow = memo(function RecordRow({ record, isChosen }: { record: KafkaRecord; isChosen: boolean }) {
+  const columns = columnsOf(useParam("columns"));
   const { partition, offset, timestamp, key, value } = record;
   return (
     <tr className={isChosen ? "current" : undefined} onClick={() => setParams({ record: idOf(record) })}>
@@ -38,9 +41,13 @@ const RecordRow = memo(function RecordRow({ record, isChosen }: { record: KafkaR
       <td className="mono">
         <FieldLine field={key} />
       </td>
-      <td className="mono">
-        <FieldLine field={value} />
-      </td>
+      {columns.length > 0 ? (
+        <FieldCells value={value} columns={columns} />
+      ) : (
+        <td className="mono">
+          <FieldLine field={value} />
+        </td>
+      )}
     </tr>
   );
 });
@@ -53,6 +60,7 @@ function stepByArrows({ key, target }: KeyboardEvent) {
 }
 
 function RecordTable({ records, chosen }: { records: KafkaRecord[]; chosen: string }) {
+  const columns = columnsOf(useParam("columns"));
   return (
     <table className="records" aria-label="Records">
       <thead>
@@ -69,7 +77,11 @@ function RecordTable({ records, chosen }: { records: KafkaRecord[]; chosen: stri
           <th scope="col" className="key">
             Key
           </th>
-          <th scope="col">Value</th>
+          {(columns.length > 0 ? columns : ["Value"]).map((title) => (
+            <th key={title} scope="col">
+              <Text>{title}</Text>
+            </th>
+          ))}
         </tr>
       </thead>
       <tbody onKeyDown={(event) => stepByArrows(event) && event.preventDefault()}>

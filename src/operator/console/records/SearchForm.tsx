@@ -80,6 +80,16 @@ function Recipes({ value, onChange }: FilterProps) {
   );
 }
 
+/** It changes only the view, so it needs no new search. */
+const ColumnsField = () => (
+  <TextField
+    label="Fields as columns"
+    placeholder="order.id, country"
+    value={useParam("columns")}
+    onChange={(columns) => setParams({ columns })}
+  />
+);
+
 export function SearchForm({ onSearch }: { onSearch: () => void }) {
   const order = useParam("order") || "newest";
   const isCommitted = !useParam("uncommitted");
@@ -131,6 +141,7 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
               onChange={setFrom}
             />
             <TextField label="To (UTC)" placeholder="now" disabled={order === "live"} value={to} onChange={setTo} />
+            <ColumnsField />
           </div>
           <div className="query-line">
             <Check

@@ -19,6 +19,13 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 const UNITS: Record<string, number> = { ms: 1, s: 1000, m: MINUTE, h: HOUR, d: DAY, w: 7 * DAY };
 
+/** The same time in the browser's zone. Null if that is UTC, or if it is no date. */
+export function localTime(ms: Int): string | null {
+  if (typeof ms === "string" || ms < DAY || ms >= YEAR_10000 - DAY) return null;
+  const shift = new Date(ms).getTimezoneOffset() * MINUTE;
+  return shift === 0 ? null : dateTime(ms - shift);
+}
+
 /** Reads the common forms of a time, to draw it. The broker reads the text itself, and knows more forms. */
 export function parseTime(typed: string, now: number): number | null {
   const text = typed.trim();

@@ -12,7 +12,7 @@ import { PagedTable, ParamCheck, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink } from "../ui/View";
-import { AddPartitions } from "./dialogs";
+import { AddPartitions, DeleteRecords } from "./dialogs";
 import { InSync } from "./topic";
 
 function Replicas({ partition: { leader, replicas, isr, offline_replicas } }: { partition: PartitionRow }) {
@@ -73,6 +73,9 @@ export function PartitionsPanel({ topic }: { topic: string }) {
       <ChangeButton onClick={() => openDialog(<Reassign topic={topic} />)}>Reassign replicas</ChangeButton>
       <ChangeButton icon="plus" onClick={() => openDialog(<AddPartitions topic={topic} now={count} />)}>
         Add partitions
+      </ChangeButton>
+      <ChangeButton kind="quiet" icon="trash" onClick={() => openDialog(<DeleteRecords topic={topic} />)}>
+        Delete records
       </ChangeButton>
     </>
   );

@@ -3,8 +3,9 @@ import { pathOf } from "../api/client";
 import { href, navigate } from "../app/route";
 import { DeletedTopic } from "../api/schema";
 import { ChangeDialog } from "../change/ChangeDialog";
-import { plural } from "../text/format";
-import { NumberField, numberOf, Row, TextArea, TextField } from "../ui/fields";
+import { TIME_EXAMPLE } from "../records/SearchForm";
+import { plural, splitList, withoutCommas } from "../text/format";
+import { Choices, NumberField, numberOf, Row, Select, TextArea, TextField } from "../ui/fields";
 
 export function CreateTopic() {
   const [name, setName] = useState("");
@@ -62,6 +63,37 @@ export function DeleteTopic({ topic }: { topic: string }) {
       call={{ method: "DELETE", path: pathOf("topics", topic) }}
       onDone={() => navigate(href(["topics"]))}
     />
+  );
+}
+
+const BOUNDS: Choices<"time" | "offset" | "end"> = [
+  ["time", "Before a time"],
+  ["offset", "Before an offset"],
+  ["end", "All"],
+];
+
+export function DeleteRecords({ topic }: { topic: string }) {
+  const [bound, setBound] = useState<"time" | "offset" | "end">("time");
+  const [text, setText] = useState("");
+  const [partitions, setPartitions] = useState("");
+  const offset = { time: text && `@${text.trim()}`, offset: withoutCommas(text), end: "end" }[bound];
+  const body = { offset, partitions: splitList(partitions).join(",") || undefined };
+  return (
+    <ChangeDialog
+      title={`Delete records of ${topic}`}
+      verb="Delete records"
+      confirm={topic}
+      call={offset ? { method: "POST", path: pathOf("topics", topic, "/trim"), body } : null}
+    >
+      <Row>
+        <Select label="Which records" value={bound} onChange={setBound} choices={BOUNDS} />
+        {bound === "time" && (
+          <TextField label="Time (UTC)" placeholder={TIME_EXAMPLE} value={text} onChange={setText} />
+        )}
+        {bound === "offset" && <TextField label="First offset to keep" value={text} onChange={setText} />}
+        <TextField label="Partitions" placeholder="All" value={partitions} onChange={setPartitions} />
+      </Row>
+    </ChangeDialog>
   );
 }
 

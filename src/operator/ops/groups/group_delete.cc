@@ -84,6 +84,24 @@ Result<wire::ErrorCode> preview_group_deletion(Session& session, const std::stri
   return wire::ErrorCode::kNone;
 }
 
+Result<std::vector<DeletedOffset>> preview_offset_deletion(Session& session, const std::string& name, const PartitionChoices& chosen) {
+  TRIBUTARY_ASSIGN(const GroupInfo group, describe_group(session.cluster(), name));
+  std::vector<DeletedOffset> deleted;
+  if (group.error != wire::ErrorCode::kNone) {
+    session.report.failure(fmt::format("group {}", name), group.error);
+    return deleted;
+  }
+  for (const auto& [topic, partitions] : chosen) {
+    const bool is_read = std::ranges::any_of(group.members, [&](const GroupMember& member) { return std::ranges::count(member.topics, topic) > 0; });
+    const auto code = is_read ? wire::ErrorCode::kGroupSubscribedToTopic : wire::ErrorCode::kNone;
+    if (is_read) session.report.failure(topic, code);
+    for (const int32_t partition : partitions) deleted.push_back({{topic, partition}, code});
+  }
+  if (!session.report.failed())
+    session.report.footnote("if the group reads these partitions again, it begins as its auto.offset.reset says");
+  return deleted;
+}
+
 }  // namespace
 
 Json to_json(const DeletedGroup& group) {
@@ -122,6 +140,7 @@ Result<std::vector<DeletedOffset>> group_offset_delete(Session& session,
   const auto chosen = chosen_offsets(session, offsets, choices);
   std::vector<DeletedOffset> deleted;
   if (chosen.empty()) return deleted;
+  if (options.dry_run) return preview_offset_deletion(session, options.group, chosen);
   const auto request = to_request(options.group, chosen);
   const auto code_of = [](const wire::OffsetDeleteResponse& response) { return response.error_code; };
   TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_coordinator<wire::OffsetDeleteResponse>(

@@ -82,6 +82,10 @@ def groups(cluster: Cluster) -> None:
     assert api.ask("GET groups", activity=True)["items"][0]["activity"]["lag"] == 70
     clients = api.ask("GET topics/orders/clients")
     assert [(one["group"], one["lag"]) for one in clients["groups"]] == [(name, 70)] and clients["producers"], clients
+    api.change("POST topics/orders/trim", api.watch("topics/orders", "start_offset"), offset="20")
+    cluster.tool("topic", "create", "old", "-p", 1)
+    eventually("the group has another offset", lambda: api.ask(f"POST groups/-/seek{by_query}", to="end", topics=["old"]))
+    api.change(f"DELETE groups/-/offsets{by_query}", offsets, topics=["old"])
     api.change(f"DELETE groups/-{by_query}", api.watch("groups", "group"))
     api.refuses(404, "", "GET groups/-", name=name)
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { produceLetters } from "../harness/data.mjs";
-import { checkChange, dialog, field, group, link, listed } from "../harness/page.mjs";
+import { apply, checkChange, dialog, field, group, link, listed } from "../harness/page.mjs";
 import { press, preview, region, shows } from "../harness/page.mjs";
 import { becomes } from "../harness/wait.mjs";
 
@@ -36,7 +36,7 @@ export const tests = {
     const page = await open(cluster.url("dead-letters/dead.letters"));
     await press(page, `Send back: ${QUOTED}`);
     assert.equal(await field(dialog(page), "Into the topic").inputValue(), "orders");
-    await shows(dialog(page), "doing this again copies them again");
+    await shows(dialog(page), "doing this again copies them again", "This sends 3 records back");
     await checkChange(page, cluster, {
       verb: "Send back",
       look: () => cluster.values("orders"),
@@ -55,6 +55,38 @@ export const tests = {
     await field(dialog(page), "Into the topic").fill("__consumer_offsets");
     await press(dialog(page), "Preview");
     await shows(dialog(page), "only the brokers write to it");
+  },
+
+  async "remembers what it has sent, and deletes the link afterwards"({ cluster, open, allowStatus }) {
+    allowStatus(404, /v1\/links\//);
+    await cluster.createTopic("elsewhere");
+    const before = await cluster.json("link", "list");
+    const page = await open(cluster.url("dead-letters/dead.letters"));
+    await press(page, "Send back: no user");
+    await field(dialog(page), "Into the topic").fill("elsewhere");
+    await preview(page);
+    await press(dialog(page), "Send back");
+    await press(dialog(page), "delete its link");
+    const label = dialog(page).getByText(/^Type .* to confirm$/);
+    await label.fill((await label.textContent()).split(" ")[1]);
+    await apply(page, "Delete link");
+    await becomes(async () => (await cluster.json("link", "list")).length, before.length);
+    await page.goto(cluster.url("dead-letters/dead.letters"));
+    await page.reload();
+    await shows(reason(page, "clicks", "no user"), "1 sent back at");
+    await press(page, "Send back: no user");
+    await shows(dialog(page), "They may be sent again");
+  },
+
+  async "sends a single one back"({ cluster, open }) {
+    const page = await open(cluster.url("dead-letters/dead.letters"));
+    await link(reason(page, "orders", QUOTED), "Records").click();
+    await press(page, "Show offset 1 of partition 0");
+    await press(page, "Send back");
+    await shows(dialog(page), "any producer can forge");
+    const before = await cluster.values("orders");
+    await apply(page, "Send record");
+    await becomes(() => cluster.values("orders"), [...before, "b"]);
   },
 
   async "sends all of one origin back"({ cluster, open }) {

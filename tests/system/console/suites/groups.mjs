@@ -97,6 +97,35 @@ export const tests = {
     }
   },
 
+  async "deletes the offsets of one topic"({ cluster, open }) {
+    await createOrders(cluster, "former", 5);
+    const add = () =>
+      cluster.tool("group", "seek", "moved", "--topics", "former", "--topics", "orders", "--to-offset", 1);
+    await add();
+    const page = await open(cluster.url("groups/moved"));
+    await press(page, "Delete offsets");
+    await fill(dialog(page), { Topics: "former" });
+    await checkChange(page, cluster, {
+      verb: "Delete offsets",
+      says: ["auto.offset.reset"],
+      look: async () => (await cluster.json("group", "describe", "moved"))[0].offsets.map(({ topic }) => topic),
+      after: ["orders"],
+      undo: add,
+    });
+  },
+
+  async "Ctrl-K leads to a group or a topic"({ cluster, open }) {
+    await commit(cluster, "orders-audit", 0);
+    const page = await open(cluster.url("brokers"));
+    await loaded(page, "Brokers");
+    await page.keyboard.press("Control+k");
+    await fill(dialog(page), { Name: "ORDERS" });
+    await becomes(() => page.getByRole("option").allTextContents(), ["ordersTopic", "orders-auditGroup"]);
+    await page.keyboard.press("ArrowDown");
+    await page.keyboard.press("Enter");
+    await shows(page.getByRole("heading", { level: 1 }), "orders-audit");
+  },
+
   async "deletes a group whose name a path could not carry"({ cluster, open, allowStatus }) {
     allowStatus(404, /v1\/groups\/-/);
     const name = "../a b/?#%2F";

@@ -70,6 +70,26 @@ export const tests = {
     for (const example of examples) await cluster.records("orders", `--filter=${example}`);
   },
 
+  async "shows fields as columns, and the local time of a record"({ cluster, open, timeOf }) {
+    const page = await open(cluster.url("topics/orders/records?record=0-299"), { timezoneId: "Asia/Tokyo" });
+    await shows(chosenRecord(page), timeText(timeOf(299) + 9 * 3_600_000));
+    await press(page, "Options");
+    await fill(page, { "Fields as columns": "country, n.x" });
+    await becomes(async () => (await listed(page, "country")).slice(8, 10), ["FR", "DE"]);
+    assert.equal((await listed(page, "n.x"))[0], "missing");
+  },
+
+  async "deletes the records before a time"({ cluster, open }) {
+    const timeOf = await createOrders(cluster, "trimmed", 10);
+    const page = await open(cluster.url("topics/trimmed/partitions"));
+    await press(page, "Delete records");
+    await fill(dialog(page), { "Time (UTC)": timeText(timeOf(7)), "Type trimmed to confirm": "trimmed" });
+    await preview(page, "up to 7 records");
+    assert.equal((await cluster.values("trimmed")).length, 10);
+    await apply(page, "Delete records");
+    assert.deepEqual(await cluster.values("trimmed"), [7, 8, 9].map(order));
+  },
+
   async "begins at an offset"({ cluster, open }) {
     const page = await open(cluster.url("topics/orders"));
     await press(page, "Options");
