@@ -504,6 +504,23 @@ paths:
           content: {application/octet-stream: {}}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/topics/{topic}/record:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getRecord
+      tags: [records]
+      summary: One whole record
+      description: It needs the same as an export.
+      parameters:
+        - {name: partition, in: query, required: true, schema: {type: integer}}
+        - {name: offset, in: query, required: true, schema: {$ref: '#/components/schemas/Int64'}}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Record'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/topics/{topic}/field:
     parameters:
       - {$ref: '#/components/parameters/topic'}
@@ -520,6 +537,134 @@ paths:
         - {name: field, in: query, schema: {type: string, enum: [key, value], default: value}}
       responses:
         '200': {description: The bytes., content: {application/octet-stream: {}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/subjects:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listSubjects
+      tags: [schemas]
+      summary: List the subjects of the schema registry
+      description: It leaves out those for which the user lacks DESCRIBE on the topic `@schema:SUBJECT`. Who may read or write a topic may also list and read its subjects.
+      parameters:
+        - {$ref: '#/components/parameters/q'}
+        - {$ref: '#/components/parameters/descending'}
+        - {$ref: '#/components/parameters/offset'}
+        - {$ref: '#/components/parameters/limit'}
+        - {name: sort, in: query, schema: {type: string, enum: [name]}}
+        - {name: deleted, in: query, schema: {type: boolean}, description: Includes what is softly deleted.}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/SubjectPage'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/subjects/{subject}:
+    parameters:
+      - {$ref: '#/components/parameters/subject'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getSubject
+      tags: [schemas]
+      summary: A subject with its settings and its last 200 versions
+      description: The user needs READ on the topic `@schema:SUBJECT`.
+      parameters:
+        - {name: deleted, in: query, schema: {type: boolean}, description: Includes what is softly deleted.}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Subject'}}}}
+        default: {$ref: '#/components/responses/Error'}
+    delete:
+      operationId: deleteSubject
+      tags: [schemas]
+      summary: Delete a subject, or one of its versions
+      description: The user needs DELETE on the topic `@schema:SUBJECT`.
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/SchemaDeletion'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/DeletedSchemas'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/subjects/{subject}/diff:
+    parameters:
+      - {$ref: '#/components/parameters/subject'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: diffSchemas
+      tags: [schemas]
+      summary: The lines of two versions
+      description: The user needs READ on the topic `@schema:SUBJECT`.
+      parameters:
+        - {name: from, in: query, schema: {type: integer}, description: By default the version before `to`.}
+        - {name: to, in: query, schema: {type: integer}, description: By default the latest version.}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/SchemaDiff'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/subjects/{subject}/versions:
+    parameters:
+      - {$ref: '#/components/parameters/subject'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: registerSchema
+      tags: [schemas]
+      summary: Register a version; the dry run checks its compatibility
+      description: The user needs WRITE on the topic `@schema:SUBJECT`, and READ for the subjects of its references.
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/NewSchema'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/RegisteredSchema'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/subjects/{subject}/compatibility:
+    parameters:
+      - {$ref: '#/components/parameters/subject'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    put:
+      operationId: setCompatibility
+      tags: [schemas]
+      summary: Set the level of compatibility
+      description: The user needs ALTER_CONFIGS on the topic `@schema:SUBJECT`.
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/SubjectChange'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/SubjectSetting'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/subjects/{subject}/mode:
+    parameters:
+      - {$ref: '#/components/parameters/subject'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    put:
+      operationId: setMode
+      tags: [schemas]
+      summary: Set the mode
+      description: The user needs ALTER_CONFIGS on the topic `@schema:SUBJECT`.
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/SubjectChange'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/SubjectSetting'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/schemas/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: integer}}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getSchema
+      tags: [schemas]
+      summary: A version that has the schema with this id
+      description: The user needs READ on the topic `@schema:SUBJECT`.
+      parameters:
+        - {name: subject, in: query, schema: {type: string}, description: Is preferred if several have the id.}
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/SchemaVersion'}}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/groups:
@@ -1085,6 +1230,7 @@ components:
     name: {name: name, in: query, schema: {type: string}, description: 'The name, if the path has `-` in its place.'}
     topic: {name: topic, in: path, required: true, schema: {type: string}}
     group: {name: group, in: path, required: true, schema: {type: string}}
+    subject: {name: subject, in: path, required: true, schema: {type: string}}
     link: {name: link, in: path, required: true, schema: {type: string}}
     user: {name: user, in: path, required: true, schema: {type: string}}
     node: {name: node, in: path, required: true, schema: {type: integer}}
@@ -1099,7 +1245,7 @@ components:
         400: an option is wrong or unknown, or a part of a change has failed.
         401: the login is missing or wrong.
         403: a role or a right is missing, or the request comes from a foreign host name, page or machine.
-        404: there is no such route, broker, topic, group, link or record.
+        404: there is no such route, broker, topic, group, link, record or schema.
         405: the route has other methods.
         409: it is not possible in the present state of the cluster.
         413: the body is too large.
@@ -1550,6 +1696,18 @@ components:
         text: {type: string, description: If it is UTF-8.}
         base64: {type: string, description: If it is not.}
         cut: {type: boolean, description: Only its beginning is included.}
+        decoded: {$ref: '#/components/schemas/Decoded'}
+    Decoded:
+      type: object
+      required: [by, json, schema_id, schema_guid, schema_type, error]
+      properties:
+        by: {type: [string, 'null'], enum: [schema, fields, integer, null], description: "Protobuf's raw fields and integers are guesses."}
+        json: {type: [string, 'null']}
+        cut: {type: boolean, description: Only the beginning of `json` is included.}
+        schema_id: {type: [integer, 'null']}
+        schema_guid: {type: [string, 'null']}
+        schema_type: {type: [string, 'null']}
+        error: {type: [string, 'null'], description: Why the schema that the record names has not decoded it.}
     Header:
       type: object
       required: [key, value]
@@ -1620,6 +1778,10 @@ components:
         key_base64: {type: [string, 'null']}
         value: {type: [string, 'null']}
         value_base64: {type: [string, 'null']}
+        key_subject: {type: string, description: 'The key is JSON, which the latest schema of this subject encodes.'}
+        key_message: {type: string, description: Of Protobuf; by default the first one.}
+        value_subject: {type: string}
+        value_message: {type: string}
         headers: {type: array, items: {$ref: '#/components/schemas/NewHeader'}}
         partition: {type: integer, description: 'By default the headers of a dead letter choose it, or where the record came from, or its key.'}
         from_topic: {type: string, description: 'If the record is sent again: the topic that has it now.'}
@@ -1833,6 +1995,106 @@ components:
       properties:
         flow: {type: string}
         to: {type: string}
+    SchemaReference:
+      type: object
+      required: [name, subject, version]
+      properties:
+        name: {type: string, description: "Avro's full name, Protobuf's import path, or the value of a reference in JSON Schema."}
+        subject: {type: string}
+        version: {type: integer}
+    SchemaVersion:
+      type: object
+      required: [subject, version, id, type, schema, references, deleted]
+      properties:
+        subject: {type: [string, 'null']}
+        version: {type: [integer, 'null']}
+        id: {type: integer}
+        type: {type: string, enum: [AVRO, PROTOBUF, JSON]}
+        schema: {type: string}
+        references: {type: array, items: {$ref: '#/components/schemas/SchemaReference'}}
+        deleted: {type: boolean, description: Softly.}
+    SubjectRow:
+      type: object
+      required: [subject, version, id, type, deleted]
+      properties:
+        subject: {type: string}
+        version: {type: [integer, 'null'], description: 'The latest one. Null beyond the first 1,000 subjects, and for deleted ones.'}
+        id: {type: [integer, 'null']}
+        type: {type: [string, 'null']}
+        deleted: {type: boolean}
+    SubjectPage:
+      allOf: [{$ref: '#/components/schemas/Page'}]
+      type: object
+      required: [has_registry, items]
+      properties:
+        has_registry: {type: boolean}
+        items: {type: array, items: {$ref: '#/components/schemas/SubjectRow'}}
+    SubjectSetting:
+      type: object
+      required: [subject, value, inherited]
+      properties:
+        subject: {type: [string, 'null']}
+        value: {type: string}
+        inherited: {type: boolean, description: The subject has none of its own.}
+    SubjectChange:
+      description: Give either `value` or `reset`.
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      properties:
+        value: {type: string}
+        reset: {type: boolean, description: The subject follows the registry's default again.}
+    Subject:
+      type: object
+      required: [subject, compatibility, mode, versions]
+      properties:
+        subject: {type: string}
+        compatibility: {$ref: '#/components/schemas/SubjectSetting'}
+        mode: {$ref: '#/components/schemas/SubjectSetting'}
+        versions: {type: array, items: {$ref: '#/components/schemas/SchemaVersion'}, description: The oldest first.}
+    DiffLine:
+      type: object
+      required: [change, text]
+      properties:
+        change: {type: string, enum: [same, removed, added]}
+        text: {type: string}
+    SchemaDiff:
+      type: object
+      required: [subject, from, to, lines]
+      properties:
+        subject: {type: string}
+        from: {type: integer}
+        to: {type: integer}
+        lines: {type: array, items: {$ref: '#/components/schemas/DiffLine'}}
+    NewSchema:
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      required: [schema]
+      properties:
+        schema: {type: string}
+        type: {type: string, enum: [AVRO, PROTOBUF, JSON], description: By default the text shows it.}
+        references: {type: array, items: {$ref: '#/components/schemas/SchemaReference'}}
+        normalize: {type: boolean}
+    RegisteredSchema:
+      type: object
+      required: [subject, version, id, new]
+      properties:
+        subject: {type: string}
+        version: {type: [integer, 'null'], description: Null in the dry run of a new one.}
+        id: {type: [integer, 'null']}
+        new: {type: boolean}
+    SchemaDeletion:
+      allOf: [{$ref: '#/components/schemas/Change'}]
+      type: object
+      properties:
+        version: {type: integer, description: By default all.}
+        permanent: {type: boolean, description: Records with these schemas may no longer be decoded.}
+    DeletedSchemas:
+      type: object
+      required: [subject, versions, permanent]
+      properties:
+        subject: {type: string}
+        versions: {type: array, items: {type: integer}}
+        permanent: {type: boolean}
     LagPoint:
       type: object
       required: [time, lag, lag_seconds]

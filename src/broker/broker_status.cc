@@ -90,8 +90,9 @@ const client::Security& Broker::own_controller_security() const { return impl_->
 bool Broker::has_access_rules() const { return impl_->node.has_authorizer; }
 
 bool Broker::allows(const security::Principal& principal, std::string_view host,
-                    security::AclOperation operation, std::string_view topic, bool only_by_name) const {
-  return impl_->admin_access.allows(principal, host, operation, topic, only_by_name);
+                    security::AclOperation operation, std::string_view topic, bool only_by_name,
+                    bool is_asked) const {
+  return impl_->admin_access.allows(principal, host, operation, topic, only_by_name, is_asked);
 }
 
 }  // namespace tributary::broker

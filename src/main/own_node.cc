@@ -29,10 +29,11 @@ web::NodeFacts OwnNode::facts() const {
 }
 
 bool OwnNode::allows(const admin::HttpRequest& request, security::AclOperation operation,
-                     std::string_view topic) const {
+                     std::string_view topic, bool is_audited) const {
   const std::string& user = request.caller.user;
   return broker_.allows(user.empty() ? security::Principal() : security::Principal::of_user(user),
-                        split_address(request.peer).host, operation, topic, !request.caller.may_operate);
+                        split_address(request.peer).host, operation, topic, !request.caller.may_operate,
+                        is_audited);
 }
 
 }  // namespace tributary

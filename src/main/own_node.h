@@ -15,8 +15,8 @@ class OwnNode final : public web::Node {
   Result<client::ClusterOptions> cluster() const override { return own_cluster(broker_); }
   web::NodeFacts facts() const override;
   ops::RegistryOptions registry() const override { return registry_; }
-  bool allows(const admin::HttpRequest& request, security::AclOperation operation,
-              std::string_view topic) const override;
+  bool allows(const admin::HttpRequest& request, security::AclOperation operation, std::string_view topic,
+              bool is_audited) const override;
 
  private:
   const broker::Broker& broker_;

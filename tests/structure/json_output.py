@@ -89,7 +89,14 @@ value`), `acl` ({Rule})
 `profile list` | array of `name current brokers protocol user`
 `produce` | for each record `topic partition offset timestamp`
 `consume` | for each record `topic partition offset timestamp key value headers`; bytes that are not UTF-8 are in `key_base64` and \
-`value_base64`
+`value_base64`. With a schema: its id in `key_schema` and `value_schema`, and what it has decoded in `key_json` and `value_json`
+`schema list` | array of {SubjectRow}; for one subject, array as `schema get`
+`schema get` | {SchemaVersion}
+`schema register` | {RegisteredSchema}
+`schema check` | `subject compatible reasons`
+`schema diff` | {SchemaDiff}
+`schema delete` | {DeletedSchemas}
+`schema config`, `mode` | {SubjectSetting}
 """
 
 

@@ -104,10 +104,10 @@ class Broker {
 
   // These two only while serving, on any thread.
   bool has_access_rules() const;  // an authorizer is configured
-  // Decides as for a Kafka client at the IP address `host`. A denial is counted and goes to the audit log.
+  // Decides as for a Kafka client at the IP address `host`. With `is_asked`, a denial is counted and audited.
   // With `only_by_name`, nothing allows it but a rule that names this principal.
   bool allows(const security::Principal& principal, std::string_view host, security::AclOperation operation,
-              std::string_view topic, bool only_by_name) const;
+              std::string_view topic, bool only_by_name, bool is_asked = true) const;
 
   // A user of the schema registry's port.
   struct RegistryCaller {

@@ -26,8 +26,9 @@ class Node {
   virtual NodeFacts facts() const = 0;
   virtual ops::RegistryOptions registry() const { return {}; }
   // Decides as for a Kafka client with the caller's name and address. A viewer needs a rule that names it.
+  // What a list leaves out is not audited.
   virtual bool allows(const admin::HttpRequest& request, security::AclOperation operation,
-                      std::string_view topic) const = 0;
+                      std::string_view topic, bool is_audited) const = 0;
 };
 
 class SharedAnswers;

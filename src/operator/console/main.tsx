@@ -11,6 +11,7 @@ import "./styles/dialogs.css";
 import "./charts/charts.css";
 import "./overview/overview.css";
 import "./records/records.css";
+import "./schemas/schemas.css";
 import "./map/map.css";
 import "./archive/timeline.css";
 

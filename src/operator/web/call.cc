@@ -88,6 +88,18 @@ Status Call::finish() const {
                           similar ? fmt::format("; did you mean '{}'?", *similar) : ""));
 }
 
+Status Call::check_rule(security::AclOperation operation, const std::string& topic) const {
+  if (node.allows(request, operation, topic, true)) return {};
+  const std::string user = request.caller.user.empty() ? "ANONYMOUS" : request.caller.user;
+  const std::string_view right = security::name_of(operation);
+  return fail(
+      Errc::kDenied,
+      fmt::format("User:{} lacks {} on the topic {}; an administrator grants it with: tributary acl add {} "
+                  "--topic {} --operation {}{}",
+                  user, right, topic, shell_word(user), shell_word(topic), to_lower(right),
+                  request.caller.may_operate ? "" : "\nA viewer needs a rule that names it."));
+}
+
 bool Call::has(const char* option) const {
   const auto in_body = body_.find(option);
   return query_.contains(option) || (in_body != body_.end() && !in_body->is_null());

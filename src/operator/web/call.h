@@ -64,6 +64,8 @@ class Call {
 
   // Fails if an option is wrong or unknown.
   Status finish() const;
+  // Operations run with the node's login. This fails unless the caller itself has the right on the topic.
+  Status check_rule(security::AclOperation operation, const std::string& topic) const;
   const std::vector<std::string>& known_options() const { return known_; }
 
   template <typename T, typename Options>

@@ -10,7 +10,7 @@ constexpr size_t kLongestCommand = 64 << 10;
 }  // namespace
 
 void CommandLine::add_argument(std::string_view text) {
-  has_argument_like_option_ = has_argument_like_option_ || text.starts_with('-');
+  has_argument_like_option_ = has_argument_like_option_ || (text.starts_with('-') && text != "-");
   arguments_ += " " + shell_word(text);
 }
 

@@ -7,7 +7,7 @@ const std::vector<Route>& all_routes() {
     std::vector<Route> routes;
     // /v1/topics/moves is among the first, so it is not taken for a topic.
     for (const Routes subject : {cluster_routes(), link_routes(), topic_routes(), record_routes(),
-                                 group_routes(), security_routes()})
+                                 schema_routes(), group_routes(), security_routes()})
       routes.insert(routes.end(), subject.begin(), subject.end());
     return routes;
   }();

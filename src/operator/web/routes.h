@@ -29,6 +29,7 @@ Routes cluster_routes();
 Routes link_routes();  // also replays and the archive
 Routes topic_routes();
 Routes record_routes();
+Routes schema_routes();
 Routes group_routes();  // also transactions
 Routes security_routes();
 // The first route that matches a request answers it.

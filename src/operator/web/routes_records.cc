@@ -1,5 +1,7 @@
 #include "routes.h"
+#include "subject_rights.h"
 #include "tributary/base/text.h"
+#include "tributary/ops/schema_verbs.h"
 #include "tributary/ops/search.h"
 #include "tributary/ops/send_record.h"
 
@@ -10,22 +12,11 @@ using security::AclOperation;
 
 constexpr int32_t kLongestRecordPage = 1000, kRecordsOfExport = 20'000;
 
-// Operations run with the node's login, so the caller's own right is checked here.
 Status check_right(const Call& call, AclOperation operation) {
   TRIBUTARY_TRY(call.finish());
-  const admin::Caller& caller = call.request.caller;
-  const bool reads = operation == AclOperation::kRead;
-  if (reads && !caller.may_read_records)
+  if (operation == AclOperation::kRead && !call.request.caller.may_read_records)
     return fail(Errc::kDenied, "this role may not read records; see admin.records.role");
-  if (call.node.allows(call.request, operation, call.name())) return {};
-  const std::string user = caller.user.empty() ? "ANONYMOUS" : caller.user;
-  return fail(
-      Errc::kDenied,
-      fmt::format("User:{} lacks {} on the topic {}; an administrator grants it with: tributary acl add {} "
-                  "--topic {} --operation {}{}",
-                  user, reads ? "READ" : "WRITE", call.name(), shell_word(user), shell_word(call.name()),
-                  reads ? "read" : "write",
-                  caller.may_operate ? "" : "\nA viewer needs a rule that names it."));
+  return call.check_rule(operation, call.name());
 }
 
 Status check_export(const Call& call) {
@@ -37,8 +28,8 @@ Status check_export(const Call& call) {
 // Records that the topic no longer keeps need a right of their own.
 ops::Reach reach_of(const Call& call) {
   const std::string archive = std::string(security::kArchivePrefix) + call.name();
-  return call.node.allows(call.request, AclOperation::kRead, archive) ? ops::Reach::kWholeArchive
-                                                                      : ops::Reach::kTopic;
+  return call.node.allows(call.request, AclOperation::kRead, archive, true) ? ops::Reach::kWholeArchive
+                                                                            : ops::Reach::kTopic;
 }
 
 ops::SearchOptions take_search(Call& call) {
@@ -123,15 +114,12 @@ Reply post_export(Call& call) {
   return response;
 }
 
-Reply get_field(Call& call) {
+Result<ops::Record> whole_record(Call& call) {
   ops::SearchOptions options;
-  std::string field = "value";
   call.named(options.topic)
       .need("partition", options.partitions.emplace_back())
       .need("offset", options.offset);
-  call.within("offset", options.offset, 0, INT64_MAX)
-      .take("field", field)
-      .one_of("field", field, {"key", "value"});
+  call.within("offset", options.offset, 0, INT64_MAX);
   TRIBUTARY_TRY(check_export(call));
   options.mode = ops::SearchMode::kWhole;
   options.limit = 1;
@@ -144,8 +132,19 @@ Reply get_field(Call& call) {
                                  : result.unscanned.back().reason);
   if (result.records.empty() || result.records.front().offset != options.offset)
     return fail(Errc::kNotFound, fmt::format("there is no record at offset {}", options.offset));
-  std::optional<ops::Field>& found =
-      field == "key" ? result.records.front().key : result.records.front().value;
+  return std::move(result.records.front());
+}
+
+Reply get_record(Call& call) {
+  TRIBUTARY_ASSIGN(const ops::Record record, whole_record(call));
+  return to_json(record);
+}
+
+Reply get_field(Call& call) {
+  std::string field = "value";
+  TRIBUTARY_ASSIGN(ops::Record record,
+                   whole_record(call.take("field", field).one_of("field", field, {"key", "value"})));
+  std::optional<ops::Field>& found = field == "key" ? record.key : record.value;
   if (!found) return fail(Errc::kNotFound, fmt::format("the {} of this record is null", field));
   return attachment(std::move(found->bytes));
 }
@@ -202,6 +201,18 @@ void describe_sending(CommandLine& command, const ops::SendOptions& options) {
   command.set_input((has_plain_key ? "" : to_base64(*options.key)) + ":" + to_base64(value));
 }
 
+Status encode_by_subject(Call& call, const ops::EncodingOptions& how, std::string_view part,
+                         std::optional<std::string>& json) {
+  if (how.subject.empty() || !json) return {};
+  TRIBUTARY_TRY(check_subject(call, AclOperation::kRead, how.subject));
+  TRIBUTARY_ASSIGN(const auto encoder, ops::SchemaEncoder::open(call.session, how));
+  auto bytes = encoder.encode(*json);
+  if (!bytes)
+    return fail(bytes.error().code, fmt::format("the {} cannot be encoded: {}", part, bytes.error().message));
+  json = std::move(*bytes);
+  return {};
+}
+
 Reply post_record(Call& call) {
   ops::SendOptions options;
   std::optional<std::string> key_base64, value_base64;
@@ -210,12 +221,18 @@ Reply post_record(Call& call) {
   call.take("value", options.value, kNotInCommand).take("value_base64", value_base64, kNotInCommand);
   options.key = text_or_base64(call, "key", std::move(options.key), key_base64);
   options.value = text_or_base64(call, "value", std::move(options.value), value_base64);
+  ops::EncodingOptions of_key, of_value;
+  call.take("key_subject", of_key.subject, kNotInCommand).take("key_message", of_key.message, kNotInCommand);
+  call.take("value_subject", of_value.subject, kNotInCommand)
+      .take("value_message", of_value.message, kNotInCommand);
   call.take("from_topic", options.from_topic, kNotInCommand)
       .take("from_partition", options.from_partition, kNotInCommand);
   if (options.from_topic.empty() != (options.from_partition == -1))
     call.blame("give from_topic and from_partition, or neither");
   take_headers(call, options);
   TRIBUTARY_TRY(check_right(call, AclOperation::kWrite));
+  TRIBUTARY_TRY(encode_by_subject(call, of_key, "key", options.key));
+  TRIBUTARY_TRY(encode_by_subject(call, of_value, "value", options.value));
   describe_sending(call.command, options);
   TRIBUTARY_ASSIGN(const ops::SentRecord sent, ops::send_record(call.session, options));
   if (sent.is_placed) call.command.add_option("--partition", std::to_string(sent.partition));
@@ -226,6 +243,7 @@ constexpr Route kRecordRoutes[] = {
     {"GET", "/v1/topics/*/records", "", search, Route::Kind::kScan},
     {"POST", "/v1/topics/*/search", "", search, Route::Kind::kScan},
     {"POST", "/v1/topics/*/export", "", post_export, Route::Kind::kScan},
+    {"GET", "/v1/topics/*/record", "", get_record, Route::Kind::kScan},
     {"GET", "/v1/topics/*/field", "", get_field, Route::Kind::kScan},
     {"POST", "/v1/topics/*/records", "produce", post_record, Route::Kind::kSend},
 };

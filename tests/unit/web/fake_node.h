@@ -14,8 +14,8 @@ struct FakeNode : Node {
     return client::ClusterOptions{.bootstrap = {*broker}, .timeout = std::chrono::seconds(30)};
   }
   NodeFacts facts() const override { return {}; }
-  bool allows(const admin::HttpRequest& request, security::AclOperation operation,
-              std::string_view topic) const override {
+  bool allows(const admin::HttpRequest& request, security::AclOperation operation, std::string_view topic,
+              bool) const override {
     return rights.contains(fmt::format("{} {} {}", request.caller.user, static_cast<int>(operation), topic));
   }
 

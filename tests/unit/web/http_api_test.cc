@@ -179,6 +179,39 @@ TEST_F(ApiOfQuorum, Records_NeedTheRoleAndTheCallersOwnRight) {
   EXPECT_EQ(statuses(), (std::vector{403U, 403U, 403U, 403U, 404U}));
 }
 
+TEST_F(ApiOfQuorum, Schemas_NeedTheCallersOwnRightOnTheSubject) {
+  caller_.user = "anna";
+  using enum security::AclOperation;
+  const std::tuple<const char*, const char*, const char*, security::AclOperation> requests[] = {
+      {"GET", "/v1/subjects/s", "", kRead},
+      {"GET", "/v1/subjects/s/diff", "", kRead},
+      {"POST", "/v1/subjects/s/versions", R"({"schema": "\"int\""})", kWrite},
+      {"POST", "/v1/subjects/own/versions",
+       R"({"schema": "x", "references": [{"name": "n", "subject": "s", "version": 1}]})", kRead},
+      {"POST", "/v1/topics/t/records", R"({"value": "1", "value_subject": "s"})", kRead},
+      {"DELETE", "/v1/subjects/s", "", kDelete},
+      {"PUT", "/v1/subjects/s/compatibility", R"({"value": "NONE"})", kAlterConfigs},
+      {"PUT", "/v1/subjects/s/mode", R"({"reset": true})", kAlterConfigs}};
+  for (const auto& [method, path, body, needed] : requests) {
+    node_.rights = {"anna 4 t", "anna 4 @schema:own"};
+    for (const auto other : {kRead, kWrite, kDelete, kDescribe, kAlterConfigs}) {
+      if (other != needed && !(needed == kRead && other == kWrite))
+        node_.rights.insert(fmt::format("anna {} @schema:s", static_cast<int>(other)));
+    }
+    EXPECT_EQ(call(method, path, body).first, 403U) << path;
+    node_.rights.insert(fmt::format("anna {} @schema:s", static_cast<int>(needed)));
+    EXPECT_NE(call(method, path, body).first, 403U) << path;
+  }
+}
+
+TEST_F(ApiOfQuorum, NameThatStandsForOtherSubjects_IsRefused) {
+  for (const std::string name : {"", ":.:s", ":*:s"}) {
+    node_.rights = {" 11 @schema:" + name};
+    EXPECT_EQ(call("PUT", "/v1/subjects/-/mode?name=" + name, R"({"value": "READONLY"})").first, 400U)
+        << name;
+  }
+}
+
 // The broker runs the command in its own process.
 TEST_F(ApiOfQuorum, NameThatNoRequestCanCarry_IsRefused) {
   const Json options{{"topics", {std::string(40'000, 'a')}}};

@@ -101,7 +101,8 @@ void print_deleted_offsets(Output& out, const std::vector<DeletedOffset>& offset
                            const GroupOffsetDeleteOptions& options) {
   Table table({"TOPIC", "PARTITION", "STATUS"});
   for (const auto& [id, error] : offsets) {
-    if (error == wire::ErrorCode::kNone) table.add({id.first, std::to_string(id.second), options.dry_run ? "VALID" : "OK"});
+    if (error == wire::ErrorCode::kNone)
+      table.add({id.first, std::to_string(id.second), options.dry_run ? "VALID" : "OK"});
   }
   print_rows(out, table);
 }

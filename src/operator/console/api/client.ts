@@ -41,8 +41,8 @@ export function withQuery(path: string, query: Query): string {
   return text ? `${path}${path.includes("?") ? "&" : "?"}${text}` : path;
 }
 
-/** The path of a topic, group, user or link. A name that a URL's path might change goes into the query. */
-export function pathOf(kind: "topics" | "groups" | "users" | "links", name: string, tail = ""): string {
+/** The path of a topic, group, user, link or subject. A name that a URL's path might change goes into the query. */
+export function pathOf(kind: "topics" | "groups" | "users" | "links" | "subjects", name: string, tail = ""): string {
   const isPlain = /^\w[\w.-]*$/.test(name) && !["moves", "reassign", "cancel-moves", "elect"].includes(name);
   return isPlain ? `v1/${kind}/${name}${tail}` : `v1/${kind}/-${tail}?name=${encodeURIComponent(name)}`;
 }

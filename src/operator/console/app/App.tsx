@@ -10,6 +10,8 @@ import { GroupsView } from "../groups/GroupsView";
 import { GroupView } from "../groups/GroupView";
 import { MapView } from "../map/MapView";
 import { OverviewView } from "../overview/OverviewView";
+import { SchemaByIdView, SchemasView } from "../schemas/SchemasView";
+import { SubjectView } from "../schemas/SubjectView";
 import { TopicsView } from "../topics/TopicsView";
 import { TopicView } from "../topics/TopicView";
 import { TransactionsView } from "../transactions/TransactionsView";
@@ -29,6 +31,10 @@ function CurrentView({ path: [view = "", name, tab] }: { path: string[] }) {
       return <MapView />;
     case "topics":
       return name ? <TopicView topic={name} tab={tab} /> : <TopicsView />;
+    case "schemas":
+      return name ? <SubjectView subject={name} /> : <SchemasView />;
+    case "schema-ids":
+      return <SchemaByIdView id={name ?? ""} />;
     case "groups":
       return name ? <GroupView group={name} tab={tab} /> : <GroupsView />;
     case "transactions":

@@ -1,9 +1,9 @@
-// Ctrl-K: finds a view, a topic or a group by a part of its name.
+// Ctrl-K: finds a view, a topic, a subject or a group by a part of its name.
 import { KeyboardEvent, useEffect, useId, useState } from "react";
 import { withQuery } from "../api/client";
 import { Page } from "../api/cluster";
 import { useResource } from "../api/resource";
-import { GroupRow, TopicRow } from "../api/schema";
+import { GroupRow, SubjectPage, TopicRow } from "../api/schema";
 import { Text } from "../text/Text";
 import { closeDialog, Dialog, openDialog } from "../ui/Dialog";
 import { useSettled } from "../ui/hooks";
@@ -26,6 +26,7 @@ function usePlaces(typed: string): { places: Place[]; faults: string[]; isLoadin
   const pathOf = (kind: string) => (q ? withQuery(`v1/${kind}`, { q, limit: MOST_OF_KIND }) : null);
   const topics = useResource<Page<TopicRow>>(pathOf("topics"), 30_000);
   const groups = useResource<Page<GroupRow>>(pathOf("groups"), 30_000);
+  const subjects = useResource<SubjectPage>(pathOf("subjects"), 30_000);
   const of = (kind: string, icon: IconName, names: string[] = []) =>
     names.map((name) => ({ name, kind, icon, path: [icon, name] }));
   const places: Place[] = [
@@ -45,8 +46,13 @@ function usePlaces(typed: string): { places: Place[]; faults: string[]; isLoadin
       "groups",
       groups.data?.items.map(({ group }) => group),
     ),
+    ...of(
+      "Subject",
+      "schemas",
+      subjects.data?.items.map(({ subject }) => subject),
+    ),
   ];
-  const lists = [topics, groups];
+  const lists = [topics, groups, subjects];
   return {
     places: places.filter(({ name }) => name.toLowerCase().includes(typed.toLowerCase())),
     faults: lists.flatMap(({ error }) => (error ? [error.message] : [])),

@@ -11,6 +11,7 @@ export const SECTIONS: { title?: string; entries: [view: string, title: string, 
     title: "Data",
     entries: [
       ["topics", "Topics", "topics"],
+      ["schemas", "Schemas", "schemas"],
       ["groups", "Groups", "groups"],
       ["transactions", "Transactions", "transactions"],
       ["archive", "Archive", "archive"],

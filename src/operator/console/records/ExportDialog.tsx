@@ -1,11 +1,15 @@
 import { useEffect, useRef, useState } from "react";
 import { asApiError, pathOf, send } from "../api/client";
 import { Search } from "../api/schema";
+import { useParam } from "../app/route";
 import { bytes, integer, plural, sum } from "../text/format";
 import { Button } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
+import { Choices, Select } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 import { Meter } from "../ui/Stats";
+import { columnsOf } from "./columns";
+import { csvHead, csvRows } from "./csv";
 import { save } from "./record";
 
 const LARGEST_FILE = 256_000_000;
@@ -13,6 +17,8 @@ const LARGEST_FILE = 256_000_000;
 interface Export {
   state: "ready" | "running" | "paused" | "done";
   cursor?: string;
+  /** The fields for the columns of CSV; none for whole values. Missing for lines of JSON. */
+  csv?: string[];
   records: number;
   size: number;
   files: number;
@@ -47,13 +53,14 @@ async function exportFile(
         now = { ...now, fault: "The partitions that are left cannot be read now. Go on when they have a leader." };
         break;
       }
-      parts.push(new Blob([body]));
+      const part = new Blob([from.csv ? csvRows(body, from.csv) : body]);
+      parts.push(part);
       now = {
         ...now,
         state: cursor === undefined ? "done" : "running",
         cursor,
         records: now.records + count("Records"),
-        size: now.size + body.byteLength,
+        size: now.size + part.size,
         total: now.total ?? count("Remaining") + count("Records"),
         remaining: count("Remaining"),
         unscanned: now.unscanned + count("Unscanned"),
@@ -63,9 +70,35 @@ async function exportFile(
     if (!signal.aborted) now = { ...now, fault: asApiError(error).message };
   }
   const files = now.files + (now.size > from.size ? 1 : 0);
+  const name = files === 1 && now.state === "done" ? topic : `${topic}.part${files}`;
   if (files > now.files)
-    save(parts, files === 1 && now.state === "done" ? `${topic}.jsonl` : `${topic}.part${files}.jsonl`);
+    save(from.csv ? [csvHead(from.csv), ...parts] : parts, `${name}.${from.csv ? "csv" : "jsonl"}`);
   return { ...now, files, state: now.state === "done" ? "done" : "paused" };
+}
+
+const FORMATS: Choices<string> = [
+  ["json", "Lines of JSON"],
+  ["csv", "CSV"],
+];
+
+function Format({ job, onChange }: { job: Export; onChange: (job: Export) => void }) {
+  const columns = columnsOf(useParam("columns"));
+  return (
+    <>
+      <p className="muted">
+        Saves every record that this search finds,{" "}
+        {job.csv ? "with the columns of the list" : "whole, as lines of JSON"}. A file has up to {bytes(LARGEST_FILE)}.
+      </p>
+      {job.state === "ready" && (
+        <Select
+          label="Format"
+          value={job.csv ? "csv" : "json"}
+          onChange={(format) => onChange({ ...job, csv: format === "csv" ? columns : undefined })}
+          choices={FORMATS}
+        />
+      )}
+    </>
+  );
 }
 
 export function ExportDialog({ topic, options }: { topic: string; options: Search }) {
@@ -81,9 +114,7 @@ export function ExportDialog({ topic, options }: { topic: string; options: Searc
   return (
     <Dialog title={`Export from ${topic}`} onClose={closeDialog} small>
       <div className="dialog-body">
-        <p className="muted">
-          Saves every record that this search finds, whole, as lines of JSON. A file has up to {bytes(LARGEST_FILE)}.
-        </p>
+        <Format job={job} onChange={setJob} />
         {state === "running" && (
           <div className="metered">
             <Meter role="progressbar" label="Exported" share={total ? 1 - remaining / total : 0} />

@@ -1,17 +1,19 @@
-import { useEffect, useState } from "react";
+import { useEffect, useId, useState } from "react";
 import { asApiError, pathOf } from "../api/client";
 import { Field, KafkaRecord } from "../api/schema";
 import { Store } from "../api/store";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { ForgedOrigin } from "../dead_letters/ForgedOrigin";
+import { useSubjectsLike } from "../schemas/subject";
 import { toBase64 } from "../text/bytes";
 import { bytes } from "../text/format";
 import { TopicField } from "../topics/TopicField";
 import { Button } from "../ui/Button";
 import { Choices, NumberField, numberOf, Row, Select, TextArea, TextField } from "../ui/fields";
+import { useSettled } from "../ui/hooks";
 import { Notice } from "../ui/Notice";
 import { Draft, draftOf, optionOf } from "./draft";
-import { readWhole } from "./record";
+import { bytesOf, readWhole } from "./record";
 
 /** Counts the records that this page has sent, so that a list can show them. */
 export const produced = new Store(0);
@@ -31,40 +33,88 @@ interface DraftProps {
   onChange: (draft: Draft) => void;
   rows?: number;
   original?: Field | null;
+  hasRegistry?: boolean;
 }
 
-function DraftField({ label, draft, onChange, rows, original }: DraftProps) {
+/** Such bytes cannot be edited: they are too many, or a schema has written them. */
+const isKept = (field?: Field | null) => Boolean(field?.cut) || field?.decoded?.by === "schema";
+
+function SchemaChoice({ label, draft, onChange }: DraftProps) {
+  const { subject = "", message = "" } = draft;
+  const id = useId();
+  const known = useSubjectsLike(useSettled(subject))?.items ?? [];
+  return (
+    <Row>
+      <TextField
+        label={`Subject of the ${label.toLowerCase()}`}
+        hint="Its latest version encodes the JSON."
+        list={id}
+        value={subject}
+        onChange={(text) => onChange({ ...draft, subject: text })}
+      />
+      <datalist id={id}>
+        {known.map((one) => (
+          <option key={one.subject} value={one.subject} />
+        ))}
+      </datalist>
+      {(message || known.some((one) => one.subject === subject && one.type === "PROTOBUF")) && (
+        <TextField
+          label={`Message of the ${label.toLowerCase()}`}
+          placeholder="The first one"
+          value={message}
+          onChange={(text) => onChange({ ...draft, message: text })}
+        />
+      )}
+    </Row>
+  );
+}
+
+function DraftField({ label, draft, onChange, rows, original, hasRegistry }: DraftProps) {
   const { encoding } = draft;
+  const choices = [...ENCODINGS];
+  if (isKept(original)) choices.unshift(["original", "Original"]);
+  if (hasRegistry) choices.push(["schema", "By schema"]);
   const field = {
     label,
     value: encoding === "null" || encoding === "original" ? "" : draft.text,
     placeholder:
       encoding === "original" ? `The original, ${bytes(original?.size)}` : encoding === "null" ? "null" : undefined,
     disabled: encoding === "original",
-    onChange: (text: string) => onChange({ encoding: encoding === "null" ? "text" : encoding, text }),
+    onChange: (text: string) => onChange({ ...draft, encoding: encoding === "null" ? "text" : encoding, text }),
   };
   return (
-    <div className="draft">
-      {rows ? <TextArea {...field} rows={rows} /> : <TextField {...field} />}
-      <Select
-        label={`${label} as`}
-        value={encoding}
-        choices={original?.cut ? [["original", "Original"], ...ENCODINGS] : ENCODINGS}
-        onChange={(chosen) => onChange({ ...draft, encoding: chosen })}
-      />
-    </div>
+    <>
+      <div className="draft">
+        {rows ? <TextArea {...field} rows={rows} /> : <TextField {...field} />}
+        <Select
+          label={`${label} as`}
+          value={encoding}
+          choices={choices}
+          onChange={(chosen) => onChange({ ...draft, encoding: chosen })}
+        />
+      </div>
+      {encoding === "schema" && <SchemaChoice label={label} draft={draft} onChange={onChange} />}
+    </>
   );
 }
 
 /** The draft of a key or value. If the original is cut, its whole bytes are fetched. */
 function usePart(topic: string, record: KafkaRecord | undefined, name: "key" | "value") {
   const field = record?.[name] ?? null;
-  const blank: Draft = { encoding: name === "key" ? "null" : "text", text: "" };
-  const [first] = useState<Draft>(
-    field?.cut ? { encoding: "original", text: "" } : record ? draftOf(field, name === "value") : blank,
+  const subject = `${topic}-${name}`;
+  const subjects = useSubjectsLike(subject);
+  const hasSchema = subjects?.items.some((one) => one.subject === subject);
+  const blank: Draft = { encoding: name === "key" ? "null" : hasSchema ? "schema" : "text", text: "" };
+  const json = field?.decoded?.by === "schema" && !field.decoded.cut ? field.decoded.json : null;
+  const first: Draft = {
+    subject,
+    ...(isKept(field) ? { encoding: "original", text: json ?? "" } : record ? draftOf(field, name === "value") : blank),
+  };
+  const [typed, setDraft] = useState<Draft | null>(null);
+  const draft = typed ?? first;
+  const [whole, setWhole] = useState<{ base64?: string; fault?: string }>(() =>
+    field && !field.cut ? { base64: toBase64(bytesOf(field)) } : {},
   );
-  const [draft, setDraft] = useState(first);
-  const [whole, setWhole] = useState<{ base64?: string; fault?: string }>({});
   useEffect(() => {
     if (!record || !field?.cut) return;
     if (field.size > LARGEST_ORIGINAL)
@@ -76,9 +126,14 @@ function usePart(topic: string, record: KafkaRecord | undefined, name: "key" | "
   }, [topic, record, field, name]);
   const isOriginal = draft.encoding === "original";
   return {
-    props: { draft, onChange: setDraft, original: field },
+    props: { draft, onChange: setDraft, original: field, hasRegistry: subjects?.has_registry },
+    // The encoded bytes name their schema themselves.
+    staleHeader: draft.encoding === "schema" ? `__${name}_schema_id` : null,
     isChanged: draft.encoding !== first.encoding || draft.text !== first.text,
-    option: isOriginal && whole.base64 === undefined ? null : optionOf(name, draft, whole.base64),
+    option:
+      (isOriginal && whole.base64 === undefined) || (draft.encoding === "schema" && !(draft.subject && draft.text))
+        ? null
+        : optionOf(name, draft, whole.base64),
     notice: isOriginal && whole.fault && (
       <Notice tone="bad" title={`The original ${name} cannot be sent`} text={whole.fault} />
     ),
@@ -144,7 +199,9 @@ export function ProduceDialog({ topic, original, backTo }: Props) {
     ...origin,
     ...key.option,
     ...value.option,
-    headers: headers.map((header) => ({ key: header.key, ...optionOf("value", header.value) })),
+    headers: headers
+      .filter((header) => header.key !== key.staleHeader && header.key !== value.staleHeader)
+      .map((header) => ({ key: header.key, ...optionOf("value", header.value) })),
     partition: numberOf(partition),
   };
   return (

@@ -1,8 +1,10 @@
 import { useState } from "react";
 import { asApiError } from "../api/client";
 import { useSession } from "../api/cluster";
-import { Field, KafkaRecord } from "../api/schema";
-import { bytes, capital, integer, plural } from "../text/format";
+import { Decoded, Field, KafkaRecord } from "../api/schema";
+import { href } from "../app/route";
+import { typeName } from "../schemas/subject";
+import { bytes, capital, integer, plural, sentence } from "../text/format";
 import { Text } from "../text/Text";
 import { localTime, preciseTime } from "../text/time";
 import { hex } from "../text/bytes";
@@ -11,20 +13,68 @@ import { Segments } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 import { FieldBlock, Look, looksOf } from "./FieldView";
 import { headerCondition, Narrowing, stepThroughParts } from "./narrow";
-import { bytesOf, idOf, readWhole, save } from "./record";
+import { bytesOf, idOf, readRecord, readWhole, save } from "./record";
 
-const LOOK_NAMES = { json: "JSON", text: "Text", hex: "Hex" };
+const LOOK_NAMES = { decoded: "Decoded", json: "JSON", text: "Text", hex: "Hex" };
 
 interface Props {
   topic: string;
   record: KafkaRecord;
 }
 
-function Part({ topic, record, name }: Props & { name: "key" | "value" }) {
-  const [chosen, setChosen] = useState<Look | null>(null);
+type PartProps = Props & { name: "key" | "value" };
+
+const GUESSES = {
+  fields: "The bytes look like Protobuf. These are its fields by their numbers.",
+  integer: "The bytes look like an integer.",
+};
+
+/** Says which schema a key or value names, and how its bytes were read. */
+function Decoding({ decoded, subject }: { decoded: Decoded; subject: string }) {
+  const { by, schema_id, schema_guid, schema_type, error } = decoded;
+  const guess = by && by !== "schema" ? GUESSES[by] : "";
+  const name = `schema ${schema_id ?? schema_guid}`;
+  const link = schema_id !== null && schema_type && (
+    <a href={href(["schema-ids", schema_id], { subject })}>{capital(name)}</a>
+  );
+  if (error)
+    return (
+      <Notice tone="warn" title={`Not decoded by ${name}`} text={`${sentence(error)}\n${guess}`.trim()} action={link} />
+    );
+  return (
+    <p className="decoding">
+      {guess || (
+        <>
+          {link || capital(name)} · {typeName(schema_type)}
+        </>
+      )}
+    </p>
+  );
+}
+
+// A page gets slow with the elements of more.
+const MOST_SHOWN = 1_000_000;
+
+/** A list has only the beginning of a large field. This fetches the rest. */
+function useWhole({ topic, record, name }: PartProps) {
+  const [whole, setWhole] = useState<Field | null>(null);
   const [fault, setFault] = useState("");
+  function run(work: Promise<unknown>) {
+    setFault("");
+    work.catch((error) => setFault(asApiError(error).message));
+  }
+  return {
+    field: whole ?? record[name],
+    fault,
+    download: () => run(readWhole(topic, record, name).then((all) => save([all], `${topic}-${idOf(record)}.${name}`))),
+    showAll: () => run(readRecord(topic, record).then((all) => setWhole(all[name]))),
+  };
+}
+
+function Part({ topic, record, name }: PartProps) {
+  const [chosen, setChosen] = useState<Look | null>(null);
+  const { field, fault, download, showAll } = useWhole({ topic, record, name });
   const canExport = useSession().data?.can_export;
-  const field = record[name];
   if (!field?.size) {
     const word = field ? "empty" : name === "value" ? "null, a tombstone" : "null";
     return (
@@ -35,14 +85,10 @@ function Part({ topic, record, name }: Props & { name: "key" | "value" }) {
     );
   }
   const looks = looksOf(field);
-  const look = chosen ?? looks[0] ?? "hex";
-  const download = () => {
-    setFault("");
-    readWhole(topic, record, name).then(
-      (whole) => save([whole], `${topic}-${idOf(record)}.${name}`),
-      (error) => setFault(asApiError(error).message),
-    );
-  };
+  const look = chosen && looks.includes(chosen) ? chosen : (looks[0] ?? "hex");
+  const [text, isCut] = look === "decoded" ? [field.decoded?.json, field.decoded?.cut] : [field.text, field.cut];
+  const shown =
+    look === "decoded" ? "Only the beginning is shown." : `Only the first ${bytes(bytesOf(field).length)} are shown.`;
   return (
     <div>
       <div className="part-head">
@@ -57,14 +103,16 @@ function Part({ topic, record, name }: Props & { name: "key" | "value" }) {
               choices={looks.map((one) => [one, LOOK_NAMES[one]])}
             />
           )}
-          {field.text !== undefined && !field.cut && <CopyButton text={field.text} label={`Copy the ${name}`} />}
+          {text && !isCut && <CopyButton text={text} label={`Copy the ${name}`} />}
           {canExport && <Button kind="quiet" icon="download" label={`Download the ${name}`} onClick={download} />}
         </div>
       </div>
-      {field.cut && (
+      {field.decoded && <Decoding decoded={field.decoded} subject={`${topic}-${name}`} />}
+      {isCut && (
         <Notice
           tone="info"
-          text={`Only the first ${bytes(bytesOf(field).length)} are shown. ${canExport ? "The download has all." : "Downloads are turned off."}`}
+          text={`${shown} ${canExport ? "The download has all." : "Downloads are turned off."}`}
+          action={canExport && field.size <= MOST_SHOWN && <Button onClick={showAll}>Show all</Button>}
         />
       )}
       {fault && <Notice tone="bad" title="The download failed" text={fault} />}
@@ -75,6 +123,15 @@ function Part({ topic, record, name }: Props & { name: "key" | "value" }) {
 
 function HeaderText({ field }: { field: Field | null }) {
   if (!field) return <span className="absent">null</span>;
+  if (field.decoded?.json)
+    return (
+      <>
+        <Text>{field.decoded.json}</Text>{" "}
+        <span className="badge" title={hex(bytesOf(field))}>
+          {field.decoded.by}
+        </span>
+      </>
+    );
   return (
     <>
       {field.text === undefined ? (

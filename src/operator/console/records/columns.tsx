@@ -12,13 +12,13 @@ export const columnsOf = (typed: string) => [...new Set(splitList(typed))].slice
 
 function documentOf(value: Field | null): unknown {
   try {
-    return parseExact(value?.text ?? "");
+    return parseExact((value?.decoded?.by === "schema" ? value.decoded.json : value?.text) ?? "");
   } catch {
     return undefined;
   }
 }
 
-function partOf(document: unknown, path: string): unknown {
+export function partOf(document: unknown, path: string): unknown {
   const step = (within: unknown, name: string) =>
     (isObject(within) || Array.isArray(within)) && Object.keys(within).includes(name)
       ? (within as Record<string, unknown>)[name]
@@ -34,7 +34,7 @@ export function FieldCells({ value, columns }: { value: Field | null; columns: s
   const cells = columns.map((path) => {
     const part = partOf(document, path);
     const text = typeof part === "string" ? part : JSON.stringify(part);
-    const absent = document === undefined && value?.cut ? "too long" : "missing";
+    const absent = document === undefined && (value?.decoded ?? value)?.cut ? "too long" : "missing";
     return (
       <td key={path} className="mono">
         {part === undefined ? <span className="absent">{absent}</span> : <Text>{text.slice(0, LONGEST_CELL)}</Text>}

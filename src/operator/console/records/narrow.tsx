@@ -16,6 +16,7 @@ const ifTypable = (condition: string) =>
   condition.length <= LONGEST_CONDITION && !/[\p{Cc}\p{Cs}]/u.test(condition) ? condition : null;
 
 function conditionOf(left: string, field: Field | null): string | null {
+  if (field?.decoded?.by === "integer") return `contains("${field.decoded.json}")`;
   return field?.text === undefined || field.cut ? null : ifTypable(`${left} == ${quoted(field.text)}`);
 }
 

@@ -1,4 +1,4 @@
-import { Call, pathOf, send, withQuery } from "../api/client";
+import { Call, pathOf, request, send, withQuery } from "../api/client";
 import { Field, KafkaRecord } from "../api/schema";
 import { fromBase64, utf8 } from "../text/bytes";
 
@@ -16,6 +16,12 @@ export async function readWhole(
     path: withQuery(pathOf("topics", topic, "/field"), { partition, offset, field }),
   };
   return (await send(call, { timeoutMs: 120_000 })).body;
+}
+
+/** A list has only the beginning of each part. */
+export async function readRecord(topic: string, { partition, offset }: KafkaRecord): Promise<KafkaRecord> {
+  const path = withQuery(pathOf("topics", topic, "/record"), { partition, offset });
+  return (await request<KafkaRecord>({ method: "GET", path }, { timeoutMs: 120_000 })).result;
 }
 
 /** Hands the browser a file. Its type keeps the browser from showing it as a page. */

@@ -84,7 +84,8 @@ Result<wire::ErrorCode> preview_group_deletion(Session& session, const std::stri
   return wire::ErrorCode::kNone;
 }
 
-Result<std::vector<DeletedOffset>> preview_offset_deletion(Session& session, const std::string& name, const PartitionChoices& chosen) {
+Result<std::vector<DeletedOffset>> preview_offset_deletion(Session& session, const std::string& name,
+                                                           const PartitionChoices& chosen) {
   TRIBUTARY_ASSIGN(const GroupInfo group, describe_group(session.cluster(), name));
   std::vector<DeletedOffset> deleted;
   if (group.error != wire::ErrorCode::kNone) {
@@ -92,13 +93,16 @@ Result<std::vector<DeletedOffset>> preview_offset_deletion(Session& session, con
     return deleted;
   }
   for (const auto& [topic, partitions] : chosen) {
-    const bool is_read = std::ranges::any_of(group.members, [&](const GroupMember& member) { return std::ranges::count(member.topics, topic) > 0; });
+    const bool is_read = std::ranges::any_of(group.members, [&](const GroupMember& member) {
+      return std::ranges::count(member.topics, topic) > 0;
+    });
     const auto code = is_read ? wire::ErrorCode::kGroupSubscribedToTopic : wire::ErrorCode::kNone;
     if (is_read) session.report.failure(topic, code);
     for (const int32_t partition : partitions) deleted.push_back({{topic, partition}, code});
   }
   if (!session.report.failed())
-    session.report.footnote("if the group reads these partitions again, it begins as its auto.offset.reset says");
+    session.report.footnote(
+        "if the group reads these partitions again, it begins as its auto.offset.reset says");
   return deleted;
 }
 

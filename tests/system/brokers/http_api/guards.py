@@ -20,7 +20,8 @@ OUTER_ADDRESS = "192.0.2.1"  # of the program's own network; to a broker, it is 
 OLDER = re.compile(r"/v1/(cluster|health|brokers(/{node}/.*)?|quorum.*|topics/(reassign|moves|cancel-moves|elect)|archive|restore|replay"
                    r"|links.*)")
 READS: dict[str, dict[str, Any]] = {"GET topics/%s/records": {}, "POST topics/%s/search": {"mode": "count"}}
-EXPORTS: dict[str, dict[str, Any]] = {"POST topics/%s/export": {}, "GET topics/%s/field": {"partition": 0, "offset": 0}}
+EXPORTS: dict[str, dict[str, Any]] = {"POST topics/%s/export": {}, "GET topics/%s/field": {"partition": 0, "offset": 0},
+                                      "GET topics/%s/record": {"partition": 0, "offset": 0}}
 
 
 def status_of(api: Api, operation: Operation) -> int:

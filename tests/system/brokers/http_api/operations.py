@@ -90,6 +90,25 @@ def groups(cluster: Cluster) -> None:
     api.refuses(404, "", "GET groups/-", name=name)
 
 
+def schemas(cluster: Cluster) -> None:
+    api = alone(cluster, **{"schema.registry.listen": "127.0.0.1:8081"})
+    eventually("the registry answers", lambda: api.ask("GET subjects")["has_registry"])
+    cluster.tool("topic", "create", "orders", "-p", 1)
+    first = api.change("POST subjects/orders-value/versions", api.watch("subjects", "subject"), schema='"int"')
+    versions = api.watch("subjects/orders-value", "version")
+    api.refuses(400, "", "POST subjects/orders-value/versions", schema='"string"', dry_run=True)
+    api.change("POST subjects/orders-value/versions", versions, schema='"long"', type="AVRO")
+    assert values_of(api.read("subjects"), ("version",)) == [2] and len(api.read("subjects/orders-value")["versions"]) == 2
+    assert values_of(api.read("subjects/orders-value/diff"), ("change",)) == ["removed", "added"]
+    assert api.ask(f"GET schemas/{first['id']}")["version"] == 1
+    api.ask("POST topics/orders/records", value="7", value_subject="orders-value")
+    assert api.ask("GET topics/orders/records")["records"][0]["value"]["decoded"]["json"] == "7"
+    assert api.ask("GET topics/orders/record", partition=0, offset=0)["value"]["decoded"]["json"] == "7"
+    api.change("DELETE subjects/orders-value", versions, version=1)
+    for setting, value in ("compatibility", "FULL"), ("mode", "READONLY"):
+        api.change(f"PUT subjects/orders-value/{setting}", api.watch("subjects/orders-value", "value"), value=value)
+
+
 def transactions(cluster: Cluster) -> None:
     api = alone(cluster, **{"transaction.partition.verification.enable": "false"})
     cluster.tool("topic", "create", "orders", "-p", 1)
@@ -223,4 +242,4 @@ def archive(cluster: Cluster) -> None:
         cluster.expect_records("old", range(100))
 
 
-SCENARIOS = (topics_and_settings, groups, transactions, users_rules_and_quotas, brokers_and_quorum, links, archive)
+SCENARIOS = (topics_and_settings, groups, schemas, transactions, users_rules_and_quotas, brokers_and_quorum, links, archive)

@@ -38,6 +38,7 @@ const VIEWS = [
   ["topics/orders/partitions", "orders", "1 leads"],
   ["topics/orders/settings", "orders", "cleanup.policy"],
   ["topics/orders/timeline", "orders", "In the archive"],
+  ["schemas", "Schemas", "schema.registry.listen"],
   ["groups", "Groups", "readers"],
   ["groups/readers", "readers", "Committed"],
   ["groups/readers/members", "readers", "billing-1"],

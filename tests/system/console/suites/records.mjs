@@ -79,6 +79,35 @@ export const tests = {
     assert.equal((await listed(page, "n.x"))[0], "missing");
   },
 
+  async "exports the columns as CSV, in which no text is a formula"({ cluster, open }) {
+    await cluster.createTopic("sheet");
+    await cluster.produce("sheet", ['{"a":"=1+1","b":-9223372036854775807}', '{"a":"x,\\"y"}', "no JSON"]);
+    const page = await open(cluster.url("topics/sheet/records?order=oldest&columns=a,b"));
+    await press(page, "Export");
+    await field(page, "Format").selectOption("CSV");
+    const file = await download(page, () => press(dialog(page), "Export"));
+    const rows = String(file.content)
+      .trim()
+      .split("\r\n")
+      .map((line) => line.replace(/^"[^"]*",/, ""));
+    assert.deepEqual(
+      [file.name, ...rows],
+      [
+        "sheet.csv",
+        '"partition","offset","key","a","b"',
+        `"0","0",,"'=1+1","-9223372036854775807"`,
+        '"0","1",,"x,""y",',
+        '"0","2",,,',
+      ],
+    );
+  },
+
+  async "shows all of a long value"(given) {
+    const page = await openRecord(given, "long", JSON.stringify({ filler: "x".repeat(40_000), last: "the end" }));
+    await press(chosenRecord(page), "Show all");
+    await shows(group(chosenRecord(page), "Value"), "the end");
+  },
+
   async "deletes the records before a time"({ cluster, open }) {
     const timeOf = await createOrders(cluster, "trimmed", 10);
     const page = await open(cluster.url("topics/trimmed/partitions"));
