@@ -66,7 +66,7 @@ void Follower::run() {
     lock.unlock();
     read_once(round);
     lock.lock();
-    if (!outcome_.own)
+    if (!outcome_.all)
       asked_.wait_for(lock, kAfterFailure, [this]() REQUIRES(mutex_) { return is_stopped_; });
     asked_.wait_for(lock, kReadEvery, [this]() REQUIRES(mutex_) { return is_stopped_ || wanted_ > begun_; });
   }

@@ -73,6 +73,9 @@ Buffer make_batch(int32_t records, size_t bytes, Producer producer, int64_t firs
   size_t each = bytes > kHeader ? (bytes - kHeader) / size_t(records) : 0;
   size_t size = each > kPerRecord ? each - kPerRecord : 1;
   std::vector<Buffer> values(size_t(records), filler(size));
+  if (filling == Filling::kWithSchema) {
+    for (Buffer& value : values) value.insert(value.begin(), {0, 0, 0, 0, 1});
+  }
   if (filling == Filling::kJson) {
     for (int32_t i = 0; i < records; ++i) values[size_t(i)] = json_filler(size, i);
   }

@@ -15,7 +15,8 @@ struct Producer {
 
 enum class Filling {
   kText,
-  kJson,  // one object a record, such as an advertising exchange logs; every second one says "win"
+  kJson,        // one object a record, such as an advertising exchange logs; every second one says "win"
+  kWithSchema,  // text behind the schema id 1
 };
 // `records` records, together about `bytes` long (at least what the records need).
 // Their keys are numbered from `first_key`; without one they have none.

@@ -53,7 +53,9 @@ void add_producers(const Options& options, Loop& loop, Totals& totals, Actors& a
                            .partitions_per_request = options.partitions_per_request,
                            .records_per_batch = options.records,
                            .batch_bytes = options.batch_bytes,
-                           .filling = options.json ? Filling::kJson : Filling::kText,
+                           .filling = options.json          ? Filling::kJson
+                                      : options.with_schema ? Filling::kWithSchema
+                                                            : Filling::kText,
                            .acks = options.acks,
                            .keys = options.keys,
                            .producer = options.idempotent ? init_producer_id(options.broker) : Producer{}};

@@ -84,6 +84,8 @@ constexpr Flag kFlags[] = {
      [](Options& o, const char* v) { o.idempotent = whole(v) != 0; }},
     {"records", "in a batch [1]", [](Options& o, const char* v) { o.records = whole(v); }},
     {"json", "1: values are JSON", [](Options& o, const char* v) { o.json = whole(v) != 0; }},
+    {"with-schema", "1: values name the schema 1",
+     [](Options& o, const char* v) { o.with_schema = whole(v) != 0; }},
     {"batch-bytes", "[1024]", [](Options& o, const char* v) { o.batch_bytes = large(v); }},
     {"bytes", "a consumer reads, from the start again at the end",
      [](Options& o, const char* v) { o.bytes = large(v); }},

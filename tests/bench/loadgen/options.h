@@ -31,6 +31,7 @@ struct Options {
   bool create = false;
   bool from_end = false;
   bool json = false;
+  bool with_schema = false;
   bool spin = false;
   FetchLimits fetch;
   uint64_t bytes = 0;  // to consume, each consumer

@@ -39,6 +39,34 @@ TEST(AdminAccess, UserInAComment_IsNone) {
   EXPECT_EQ(status_of(access, "GET", "/metrics", {{"authorization", basic("new:#c")}}), 200u);
 }
 
+// Returns the user and whether it may change schemas, or the status.
+std::string registry_verdict(const Texts& settings, Texts headers = {}, const char* method = "POST") {
+  const Verdict verdict =
+      access_with(settings)->judge_program({"/subjects/a", "", "", method, std::move(headers), "10.0.0.9:1"});
+  if (verdict.refusal) return std::to_string(verdict.refusal->to_response().status);
+  return verdict.caller.user + (verdict.caller.may_operate ? " writes" : " reads");
+}
+
+TEST(AdminAccess, Registry_TakesTheLoginsOfTheAdminPortAndItsOwn) {
+  Texts settings = kUsers;
+  settings["schema.registry.users"] = "app:secret";
+  EXPECT_EQ(registry_verdict(settings), "401");
+  EXPECT_EQ(registry_verdict(settings, {{"authorization", basic("app:wrong")}}), "401");
+  EXPECT_EQ(registry_verdict(settings, {{"authorization", basic("app:secret")}}), "app writes");
+  EXPECT_EQ(registry_verdict(settings, {{"authorization", basic("prom:look")}}), "prom reads");
+  EXPECT_EQ(status_of(*access_with(settings), "GET", "/metrics", {{"authorization", basic("app:secret")}}),
+            401u);
+  settings["schema.registry.anonymous.role"] = "view";
+  EXPECT_EQ(registry_verdict(settings), " reads");
+  EXPECT_EQ(registry_verdict({{"schema.registry.users", ""}}), "401");
+}
+
+TEST(AdminAccess, OpenRegistry_ServesProgramsByAnyNameAndNoPages) {
+  EXPECT_EQ(registry_verdict({}, {{"host", "balancer.example"}}), " writes");
+  EXPECT_EQ(registry_verdict({}, {{"host", "localhost"}, {"origin", "http://page.example"}}), "403");
+  EXPECT_EQ(registry_verdict({}, {{"host", "page.example"}, {"user-agent", "Mozilla/5.0"}}, "GET"), "403");
+}
+
 TEST(AdminAccess, Roles_DecideByMethodAndPath) {
   const Access access = access_with(kUsers).value();
   struct Row {

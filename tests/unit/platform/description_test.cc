@@ -45,6 +45,17 @@ TEST(Description, Settings_ReplaceThoseOfTheKindAndOfBothFiles) {
     EXPECT_THAT(text, Not(HasSubstr(gone)));
 }
 
+TEST(Description, SchemaIds_TurnTheRegistryOnAndLetLinksReadSchemas) {
+  EXPECT_THAT(files_of(kSmall, "eu-west"), Not(HasSubstr("schema")));
+  const std::string text = edited(edited(kSmall, "region: aws/eu-west-1", "schema_ids: 2"), "  central: {",
+                                  "  central: {schema_ids: 0, ");
+  for (const char* there : {"schema.registry.id.range: 2", "${PORT_SCHEMAS:-8081}", "topic: _schemas",
+                            "schema.registry.users: bidder:${BIDDER_PASSWORD}\n"})
+    EXPECT_THAT(files_of(text, "eu-west"), HasSubstr(there));
+  EXPECT_THAT(parse_description("f", edited(text, "schema_ids: 2", "schema_ids: 0")).error().front().text,
+              HasSubstr("the same schema_ids"));
+}
+
 TEST(Description, Mistakes_AreNamedWithTheirLines) {
   const std::tuple<const char*, const char*, int, const char*> mistakes[] = {
       {"from: edge", "from: [eu-wets]", 20, "did you mean \"eu-west\""},
@@ -82,6 +93,11 @@ TEST(Description, Mistakes_AreNamedWithTheirLines) {
       {", 10.0.0.3", "", 18, "a host for each"},
       {"2GiB", "2048", 17, "such as 8GiB"},
       {"aws/eu-west-1", "'{{ x }}'", 16, "not allowed"},
+      {"region: aws/eu-west-1", "schema_ids: 21", 16, "20"},
+      {"region: aws/eu-west-1", R"(schemas: {s: {schema: '"int"'}})", 16, "needs a range of ids"},
+      {"region: aws/eu-west-1", R"(schema_ids: 1, schemas: {s: {schema: '"nit"'}})", 16, "nit"},
+      {"region: aws/eu-west-1", "schema_ids: 1, schemas: {s: {schema: x, references: {A: a}}}", 16,
+       "not declared"},
       {"  eu-west:", "  ../eu:", 16, "not allowed"},
       {"  us-east:", "  eu-west:", 17, "duplicate key"},
       {"example/tributary", "example/tributary:1", 2, "without a tag"}};

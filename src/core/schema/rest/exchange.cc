@@ -71,6 +71,8 @@ bool Exchange::flag(std::string_view name) const { return to_lower(option(name))
 // An ordered object searches its members for each new one, so the body is first read without an order.
 Answer<Json> Exchange::body() const {
   constexpr size_t kMostMembers = 20'000;
+  if (!is_utf8(request.body) || request.body.find('\0') != std::string_view::npos)
+    return refuse(kBadRequest, "The body is not UTF-8");
   if (is_too_deep(request.body)) return refuse(kBadRequest, "The body has more than {} levels", kDeepestBody);
   const auto json = parse_json(request.body);
   if (!json) return refuse(kBadRequest, "The body is {}", json.error().message);

@@ -1,10 +1,12 @@
 // Two regions and a centre. The seed loses, recovers, cuts, fails over and fails back whole clusters, and
 // adds partitions, in any order. A record may only be missing if it was in no archive and in no other cluster
-// when its cluster was lost, or if `platform verify` names it.
+// when its cluster was lost, or if `platform verify` names it. The regions register schemas all the time, and
+// the centre must have the right one for each record.
 #include "os/network.h"
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"
 #include "scenarios/platform.h"
+#include "scenarios/schema_calls.h"
 
 namespace tributary::sim::daemon::disasters {
 namespace {
@@ -28,6 +30,13 @@ struct Sent {
   std::string in_centre() const { return topic == "bids" ? topic : region + ".orders"; }
 };
 
+struct Registered {
+  std::string region;
+  int number = 0;
+  bool is_archived = false;
+  bool is_owed = true;
+};
+
 struct State {
   bool is_held = false;
   bool is_failed_over = false;  // of a region: its orders are written in the centre
@@ -38,6 +47,12 @@ class Story {
  public:
   explicit Story(Site& site) : site_(site), platform_(site, {"eu", "us"}) {
     site.settings["log.cleaner.backoff.ms"] = "2000";
+    int range = 0;
+    for (const char* name : {kCentre, "eu", "us"}) {
+      platform_.cluster(name)["schema_ids"] = range++;
+      platform_.cluster(name)["topics"]["events"] = {{"partitions", 1}};
+    }
+    platform_.link()["flows"].push_back({{"name", "events"}, {"topics", "events"}, {"mode", "gather"}});
     for (const char* name : {"eu", "us"})
       platform_.cluster(name)["topics"]["budgets"] = {
           {"partitions", 1},
@@ -98,10 +113,26 @@ class Story {
       at(is_away ? kCentre : region).produce(is_away ? region + ".orders" : topic, values, partition);
     }
     at(region).produce_with_keys("budgets", Words(kKeys, std::to_string(sent_.size())));
+    if (!state.is_held) write_with_new_schema(region);
     if (below(4) > 0) return;
     const bool commits = below(2) == 0;
     const std::unique_ptr<Teller> teller = begin_transaction(region, !commits);
     commits ? teller->commit() : teller->abort();
+  }
+
+  void write_with_new_schema(const std::string& region) {
+    const int node = Platform::nodes(region).at(static_cast<size_t>(below(3))),
+              number = static_cast<int>(schemas_.size());
+    int id = 0;
+    EVENTUALLY((id = register_schema(site_, node, "events-value", number)) > 0);
+    if (!schemas_.emplace(id, Registered{region, number}).second)
+      found("doubled", "two schemas have the id {}", id);
+    EVENTUALLY(produce_value(site_, node, "events", value_with_schema(id, "new")) == ErrorCode::kNone);
+  }
+
+  void note_archived(const std::string& name) {
+    for (Sent& one : sent_) one.is_archived |= one.home == name;
+    for (auto& [id, one] : schemas_) one.is_archived |= one.region == name && one.is_owed;
   }
 
   std::unique_ptr<Teller> begin_transaction(const std::string& region, bool is_forbidden) {
@@ -132,7 +163,7 @@ class Story {
     if (states_[name].is_held) return;
     admit_all();
     platform_.wait_until_archived(name);
-    for (Sent& one : sent_) one.is_archived |= one.home == name;
+    note_archived(name);
   }
 
   // A cluster whose archive has nothing is not lost, but new.
@@ -160,6 +191,12 @@ class Story {
       one.home = kCentre;
       one.is_owed &= copied.contains(number);
     }
+    const Ids in_centre = states_[kCentre].is_held ? Ids() : schema_ids_in(at(kCentre), "events");
+    for (auto& [id, one] : schemas_) {
+      if (one.region != region || one.is_archived) continue;
+      one.region = kCentre;
+      one.is_owed &= is_in(id, in_centre);
+    }
     destroy(region);
     if (below(2) == 0) recover_cluster(region);
   }
@@ -167,7 +204,7 @@ class Story {
   void archive_and_stop(const std::string& name) {
     admit_all();
     platform_.wait_until_archived(name);
-    for (Sent& one : sent_) one.is_archived |= one.home == name;
+    note_archived(name);
     deny("PUT", platform_.id_of(name));
   }
 
@@ -366,7 +403,19 @@ class Story {
     platform_.wait_until_archived(kCentre);
     for (const char* region : {"eu", "us"}) learn_offsets(region, 0);
     for (const char* options : {"", "--deep"}) judge_audit(options, all);
+    judge_schemas();
     judge_hourly_files(all);
+  }
+
+  // A record can outlive its schema only if it was in an archive that lacked the schema, and nowhere else.
+  void judge_schemas() const {
+    const Ids ids = schema_ids_in(at(kCentre), "events");
+    for (const auto& [id, one] : schemas_) {
+      const int number = number_of_schema(site_, Platform::nodes(kCentre).at(static_cast<size_t>(below(3))),
+                                          id, "events-value");
+      if (one.is_owed && (number < 0 || !is_in(id, ids))) found("lost", "the schema {} or its record", id);
+      if (number >= 0 && number != one.number) found("changed", "the schema {}", id);
+    }
   }
 
   // Only trimmed bids can be missing. `all` has the records of the centre.
@@ -407,7 +456,8 @@ class Story {
   Site& site_;
   Platform platform_;
   std::map<std::string, State> states_;
-  std::vector<Sent> sent_;  // by number
+  std::vector<Sent> sent_;             // by number
+  std::map<int, Registered> schemas_;  // by id
 };
 
 void in_any_order(Site& site) { Story(site).play(); }

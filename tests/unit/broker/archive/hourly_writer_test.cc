@@ -234,6 +234,8 @@ TEST_P(HourlyWriterTest, DeletedTopic_KeepsItsRecordsApart) {
     const Topic topic = create_topic(client, "t");
     ASSERT_EQ(produce(client, topic, {.value_size = 20, .timestamp = kFirstHour}).error, ErrorCode::kNone);
     ASSERT_TRUE(eventually([&] { return segments().size() == static_cast<size_t>(round); }));
+    ASSERT_TRUE(eventually(
+        [&] { return keys_with("/topic-").size() == static_cast<size_t>(round); }));  // its manifest
     ASSERT_TRUE(client.call<wire::DeleteTopicsResponse>(delete_request("t"), 6));
     EXPECT_TRUE(eventually([&] { return count(std::string(20, 'v')) == static_cast<size_t>(round); }));
   }

@@ -1,0 +1,216 @@
+// The schema registry in a cluster, and between regions.
+#include "os/network.h"
+#include "scenarios/archived.h"
+#include "scenarios/platform.h"
+#include "scenarios/schema_calls.h"
+
+namespace tributary::sim::daemon::schemas {
+namespace {
+
+int any_node() { return 1 + static_cast<int>(os::chance().below(3)); }
+
+void form(Site& site) {
+  site.settings["schema.registry.listen"] = "0.0.0.0:8081";
+  site.form();
+}
+
+void begin(Platform& platform) {
+  int range = 0;
+  for (Json& cluster : platform.description.at("clusters")) cluster["schema_ids"] = ++range;
+  platform.link()["flows"][0]["filter"] = R"(json("/event") == "win")";
+  platform.begin();
+}
+
+// Each writer reads on another node what it has written.
+void writers_on_all_brokers_with_kills(Site& site) {
+  form(site);
+  std::map<int, int> number_of_id;
+  int next = 0;
+  bool goes_on = true;
+  std::vector<os::Thread*> writers;
+  for (const int node : {1, 1, 2, 3}) {
+    writers.push_back(&os::start_thread(os::current_process(), [&, node] {
+      while (goes_on) {
+        os::sleep(20 * kMillisecond);
+        const int number = next++, id = register_schema(site, node, fmt::format("s{}", number % 2), number);
+        if (id == 0) continue;
+        EXPECT(number_of_id.emplace(id, number).second);
+        const Json uses = call_registry(site, any_node(), "GET", fmt::format("/schemas/ids/{}/versions", id));
+        EXPECT(uses.is_array() ? uses.size() == 1 : uses != 40403);
+      }
+    }));
+  }
+  for (int round = 0; round < 3; ++round) {
+    const size_t before = number_of_id.size();
+    EVENTUALLY(number_of_id.size() > before + 10);
+    const int node = round == 1 ? any_node() : site.partition("_schemas").leader;
+    site.kill({node});
+    os::sleep(kSecond);
+    site.start({node});
+    site.wait_until_healthy();
+  }
+  goes_on = false;
+  for (os::Thread* writer : writers) os::join(*writer);
+  for (const auto& [id, number] : number_of_id) EXPECT(number_of_schema(site, any_node(), id) == number);
+  for (const char* subject : {"s0", "s1"}) {
+    const Json versions = call_registry(site, 1, "GET", fmt::format("/subjects/{}/versions", subject));
+    EXPECT(versions.back() == versions.size());
+  }
+}
+
+void deletion_is_seen_everywhere(Site& site) {
+  form(site);
+  const int id = register_schema(site, 1, "s", 7);
+  EXPECT(call_registry(site, 2, "DELETE", "/subjects/s").is_array());
+  EXPECT(number_of_schema(site, 3, id) == 7);
+  EXPECT(call_registry(site, 1, "DELETE", "/subjects/s?permanent=true").is_array());
+  EXPECT(number_of_schema(site, 3, id) == -1);
+}
+
+void topic_is_protected_and_may_have_foreign_records(Site& site) {
+  form(site);
+  const int id = register_schema(site, 1, "s", 7);
+  says(site.attempt("topic delete _schemas"), 1, {"cannot be decoded"});
+  says(site.attempt("config set --topic _schemas cleanup.policy=delete"), 1, {"holds the schemas"});
+  site.produce_with_keys("_schemas", {"no", "schema"});
+  EXPECT(register_schema(site, 2, "s", 8) == id + 1);
+  EXPECT(site.metric(2, "tributary_schema_skipped_records") == 2);
+}
+
+void known_ids_are_served_without_the_topic(Site& site) {
+  site.make_brokers({4});
+  site.settings["schema.registry.listen"] = "0.0.0.0:8081";
+  site.form({1, 2, 3, 4});
+  const int id = register_schema(site, 4, "s", 7);
+  site.place("_schemas", {1, 2, 3});
+  EXPECT(number_of_schema(site, 4, id) == 7);
+  site.pause({1, 2, 3});
+  os::sleep(kSecond);
+  EXPECT(number_of_schema(site, 4, id) == 7);
+  EXPECT(call_registry(site, 4, "GET", fmt::format("/schemas/ids/{}", id + 1)) == 50002);
+  site.resume({1, 2, 3});
+  EVENTUALLY(register_schema(site, 4, "s", 8) == id + 1);
+}
+
+void topic_demands_a_schema(Site& site) {
+  form(site);
+  site.tool("topic create bids -p 1 -c schema.validation.value=subject");
+  const int leader = site.partition("bids").leader, other = others(leader).first;
+  const auto outcome = [&](const std::string& value) { return produce_value(site, leader, "bids", value); };
+  const int foreign = register_schema(site, other, "other-value", 0);
+  for (int number = 1; number < 5; ++number)  // the leader has not read them yet
+    EXPECT(outcome(value_with_schema(register_schema(site, other, "bids-value", number), "win")) ==
+           ErrorCode::kNone);
+  for (const std::string& value :
+       {std::string("text"), value_with_schema(99, "win"), value_with_schema(foreign, "win")})
+    EXPECT(outcome(value) == ErrorCode::kInvalidRecord);
+  site.tool("config set --topic bids schema.validation.value=registered");
+  EVENTUALLY(outcome(value_with_schema(foreign, "win")) == ErrorCode::kNone);
+  EXPECT(site.partition("bids").end == 5);
+}
+
+void no_registry_no_demand(Site& site) {
+  site.form();
+  says(site.attempt("topic create bids -c schema.validation.value=subject"), 1, {"schema.registry.listen"});
+  EXPECT(call_registry(site, 1, "GET", "/subjects") == 0);
+}
+
+void regions_register_while_cut_off(Site& site) {
+  Platform platform(site, {"eu", "us"});
+  begin(platform);
+  for (const int from : {1, 2, 3, 7, 8, 9})
+    for (const int to : Platform::nodes("central")) site.cut(from, to);
+  std::map<int, int> number_of_id;
+  for (const int node : {1, 7}) {
+    const int id = register_schema(site, node, "bids-value", node);
+    number_of_id[id] = node;
+    for (const char* event : {"loss", "win", "loss"})
+      EXPECT(produce_value(site, node, "bids", value_with_schema(id, event)) == ErrorCode::kNone);
+  }
+  os::heal_network();
+  EVENTUALLY(schema_ids_in(platform.at("central"), "bids").size() == 2);
+  for (const int id : schema_ids_in(platform.at("central"), "bids")) {
+    EXPECT(number_of_schema(site, 5, id, "bids-value") == number_of_id.at(id));
+    EXPECT(number_of_schema(site, 6, id) == number_of_id.at(id));
+  }
+  EXPECT(call_registry(site, 4, "GET", "/contexts") == Json({".", ".eu", ".us"}));
+  EXPECT(says(platform.run("status", "--strict"), 0));
+  EXPECT(says(platform.run("verify", "--deep"), 0));
+}
+
+void described_schemas_are_applied(Site& site) {
+  Platform platform(site);
+  Json& schemas = platform.cluster("eu")["schemas"];
+  schemas["a-kind"] = {{"schema", R"({"type":"enum","name":"Kind","symbols":["win"]})"}};
+  schemas["bids-value"] = {{"schema", R"({"type":"array","items":"Kind"})"},
+                           {"references", {{"Kind", "a-kind"}}},
+                           {"compatibility", "full"}};
+  begin(platform);
+  const auto differs = [&] { return platform.run("status", "--strict").code != 0; };
+  EXPECT(differs());
+  EXPECT(has(platform.run("apply", "--dry-run").output, "3 of 3 differences would be applied"));
+  EXPECT(says(platform.run("apply"), 0) && !differs());
+  EXPECT(call_registry(site, 2, "GET", "/config/bids-value").at("compatibilityLevel") == "FULL");
+  schemas["bids-value"]["schema"] = R"({"type":"map","values":"Kind"})";
+  says(platform.run("apply"), 1, {"bids-value", "cannot read"});
+}
+
+// The copy of the schemas cannot be committed, because it demands more replicas than it has.
+void records_wait_for_their_schema(Site& site) {
+  Platform platform(site);
+  begin(platform);
+  const Operator centre = platform.at("central");
+  const auto send = [&](int id) {
+    EXPECT(produce_value(site, 1, "orders", value_with_schema(id, "new")) == ErrorCode::kNone);
+  };
+  const int first = register_schema(site, 1, "orders-value", 1);
+  send(first);
+  send(12345);  // only looks like an id
+  EVENTUALLY(schema_ids_in(centre, "eu.orders") == Ids{first, 12345});
+  centre.tool("config set --topic _schemas.eu min.insync.replicas=3");
+  const int stopped = centre.partition("_schemas.eu").leader == 4 ? 5 : 4;
+  site.stop({stopped});
+  const int second = register_schema(site, 1, "orders-value", 2);
+  send(first);
+  send(second);
+  EVENTUALLY(
+      has(centre.attempt("link describe eu").output, fmt::format("waiting for the schema {}", second)));
+  EXPECT(schema_ids_in(centre, "eu.orders") == Ids{first, 12345, first});
+  site.start({stopped});
+  EVENTUALLY(schema_ids_in(centre, "eu.orders").back() == second);
+  EXPECT(number_of_schema(site, 6, second, "eu.orders-value") == 2);
+}
+
+// The archive's patterns do not name _schemas, and it lacks the second schema.
+void recovered_region_gives_no_id_twice(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.description["archive"]["topics"] = "bids|orders";
+  begin(platform);
+  const int first = register_schema(site, 1, "bids-value", 1);
+  platform.wait_until_archived("eu");
+  deny("PUT", platform.id_of("eu"));
+  const int second = register_schema(site, 1, "bids-value", 2);
+  EVENTUALLY(number_of_schema(site, 4, second) == 2);
+  platform.lose("eu");
+  admit_all();
+  platform.start("eu");
+  EXPECT(register_schema(site, 1, "bids-value", 3) == 0);  // it is held
+  EXPECT(says(platform.run("recover", "eu"), 0));
+  EXPECT(number_of_schema(site, 2, first) == 1);
+  const int third = register_schema(site, 3, "bids-value", 3);
+  EXPECT(third > second);
+  EVENTUALLY(number_of_schema(site, 4, third) == 3);
+  EXPECT(number_of_schema(site, 4, second) == 2);
+}
+
+const Subject kSubject("schemas",
+                       {SCENARIO(writers_on_all_brokers_with_kills), SCENARIO(deletion_is_seen_everywhere),
+                        SCENARIO(topic_is_protected_and_may_have_foreign_records),
+                        SCENARIO(known_ids_are_served_without_the_topic), SCENARIO(topic_demands_a_schema),
+                        SCENARIO(no_registry_no_demand), SCENARIO(regions_register_while_cut_off),
+                        SCENARIO(described_schemas_are_applied), SCENARIO(records_wait_for_their_schema),
+                        SCENARIO(recovered_region_gives_no_id_twice)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::schemas
