@@ -66,8 +66,9 @@ class PositionRecovery {
 // deletion has removed positions, the result is the last known place before that record.
 class OffsetSearch {
  public:
-  // Searches the log below `end`. If the record is not there, the result is `end`.
-  OffsetSearch(const storage::Log& log, SourceKey source, Offset wanted, Offset end);
+  // Searches the log below `end`. If the record is not there, the result is `end`. With a successor, it is
+  // then the place at which the flow passed the offset, because the successor's records follow.
+  OffsetSearch(const storage::Log& log, SourceKey source, Offset wanted, Offset end, bool has_successor);
 
   std::optional<Offset> next_read() const;  // null: result() is final
   Status on_read(ByteView batches);
@@ -83,6 +84,7 @@ class OffsetSearch {
   const SourceKey source_;
   const Offset wanted_;
   const Offset end_;
+  const bool has_successor_;
   Offset result_;
   Offset low_ = 0;   // the flow had not reached the record here
   Offset high_ = 0;  // the flow had passed the record here

@@ -136,18 +136,21 @@ SourceKey GatherPartition::gathered_as(const SourceKey& source, Offset offset) c
   return live == sources_.end() ? source : live->second->gathered_as(offset);
 }
 
+// If an ancestor has no such record, the source itself may have some before the log's end.
 std::optional<Offset> GatherPartition::translate(const SourceKey& source, Offset offset) const {
-  const auto* known = table_.find(gathered_as(source, offset));
+  const SourceKey key = gathered_as(source, offset);
+  const auto* known = table_.find(key);
   const Offset end = home_.partition.log().end_offset();
-  return known ? known->kept.find(offset, end) : end;
+  const auto found = known ? known->kept.find(offset, end) : end;
+  return found == end && key != source ? std::nullopt : found;
 }
 
 OffsetSearch GatherPartition::search(const SourceKey& source, Offset offset) const {
   const storage::Log& log = home_.partition.log();
   const SourceKey key = gathered_as(source, offset);
   const auto* known = table_.find(key);
-  const auto remembered = known ? known->kept.begins_here() : std::nullopt;
-  return {log, key, offset, remembered.value_or(log.end_offset())};
+  const auto remembered = known && !known->kept.find(offset, 0) ? known->kept.begins_here() : std::nullopt;
+  return {log, key, offset, remembered.value_or(log.end_offset()), key != source && !remembered};
 }
 
 void GatherPartition::count_kept(std::vector<GatherStage::Pair>& pairs) const {

@@ -86,8 +86,15 @@ Status PositionRecovery::on_read(ByteView batches) {
   return {};
 }
 
-OffsetSearch::OffsetSearch(const storage::Log& log, SourceKey source, Offset wanted, Offset end)
-    : log_(log), source_(std::move(source)), wanted_(wanted), end_(end), result_(end), scan_(log, end) {
+OffsetSearch::OffsetSearch(const storage::Log& log, SourceKey source, Offset wanted, Offset end,
+                           bool has_successor)
+    : log_(log),
+      source_(std::move(source)),
+      wanted_(wanted),
+      end_(end),
+      has_successor_(has_successor),
+      result_(end),
+      scan_(log, end) {
   look_between(log.start_offset(), end);
 }
 
@@ -134,7 +141,7 @@ void OffsetSearch::go_through(const PositionBatch& position, Offset here) {
   // If positions before this one are missing, the record may be before it.
   const bool exact = (passed_ || log_.start_offset() == 0) && !log_.config().compact_policy;
   const auto at = exact ? find_in(position, here) : low_;
-  if (at) result_ = *at;
+  if (at || has_successor_) result_ = at.value_or(low_);
   found_ = at.has_value();
 }
 

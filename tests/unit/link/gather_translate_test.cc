@@ -91,6 +91,25 @@ TEST_F(GatherTranslateTest, EveryOffset_IsWhereItsFirstKeptRecordIs) {
   EXPECT_GT(searches_, before + 100);
 }
 
+TEST_F(GatherTranslateTest, AncestorWithoutFurtherRecords_SkipsNoneOfItsSuccessor) {
+  Source source;
+  const SourceKey lost{"there", "bids", {}, 0}, restored{"there", "bids", Uuid{{1}}, 0};
+  source.append(batch_of("K0 d1 d2"));
+  catch_up(source, add(lost, test::capitals()));
+  gather_->remove(lost);
+  source.append(batch_of("K3"));
+  GatherSource& successor = add(restored, test::capitals());
+  successor.know({{}, {}, {}, kNoLeaderEpoch, {{"there", "bids", {}, 3}}});
+  catch_up(source, successor);
+  for (int leaders = 0; leaders < 2; ++leaders) {
+    EXPECT_EQ(translate(restored, 0), places("bids").at(0));
+    EXPECT_LE(translate(restored, 1), places("bids").at(3));
+    EXPECT_EQ(translate(restored, 3), places("bids").at(3));
+    lead();
+    add(restored, test::capitals()).know({{}, {}, {}, kNoLeaderEpoch, {{"there", "bids", {}, 3}}});
+  }
+}
+
 TEST_F(GatherTranslateTest, WhatIsNotHereYet_IsAtTheEnd) {
   Source source;
   source.append(batch_of("K0 K1"));
