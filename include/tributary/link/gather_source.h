@@ -87,7 +87,6 @@ class GatherSource final : public SourceTarget {
     LeaderEpoch leader = kNoLeaderEpoch;  // see MirrorPartition
     std::vector<AncestorEnd> ancestors = {};
     schema::Catalog* catalog = nullptr;  // for the filter; it must not wait
-    std::string topic_in_catalog = {};   // the source's topic, in the context of its link
   };
   void know(Knowledge known);
   Offset next() const override { return next_; }

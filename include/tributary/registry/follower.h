@@ -33,10 +33,12 @@ class Follower {
 
   enum class Topics : uint8_t { kOwn, kAll };
   // Returns when the store has all that was committed before the call. Otherwise it tries until the deadline,
-  // and fails with kIo. It fails at once with kUnsupported while the topics are incomplete.
+  // and fails with kIo. It fails sooner, with kUnsupported, while the topics are incomplete.
   Status catch_up(Topics topics, Clock::time_point deadline);
   // Makes it read soon if it has not since `age` ago. Does not wait.
   void refresh(Clock::duration age);
+  // Waits for so long, or until stop().
+  void pause(Clock::duration time);
 
   struct State {
     std::shared_ptr<const schema::Store> store;  // never null; it may have more than `end` says

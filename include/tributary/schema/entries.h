@@ -70,7 +70,7 @@ struct Config {
 void add_members(const Definition& definition, nlohmann::ordered_json& to);
 void add_members(const Config& config, std::string_view name_of_level, nlohmann::ordered_json& to);
 
-// `subject` can be a whole context in all but kSchema and kDeleteSubject.
+// `subject` can be a whole context in kConfig, kMode and kClearSubject.
 struct Key {
   enum class Kind : uint8_t {
     kSchema,
@@ -97,7 +97,7 @@ Record config_record(const std::string& scope, const Config& config);
 Record mode_record(const std::string& scope, Mode mode);
 Record deleted_subject_record(const std::string& subject, int32_t last_version);
 // `topic_id` tells a later reader whether the record has been copied into another topic.
-Record highest_id_record(const std::string& scope, int32_t id, std::string_view topic_id);
+Record highest_id_record(int32_t id, std::string_view topic_id);
 
 // A record that was read. Its key's kind says which members count.
 struct Entry {

@@ -53,7 +53,7 @@ Outcome answer(const Request& request, const Rights& rights, const Site& site, c
 Reply error_reply(int code, std::string_view message);
 
 // The codes that others than the routes send.
-inline constexpr int kBadRequest = 400, kNoLogin = 40101, kDenied = 40301, kTooLarge = 42209,
-                     kStoreFailed = 50001, kTimedOut = 50002;
+inline constexpr int kBadRequest = 400, kNoLogin = 40101, kDenied = 40301, kNotPermitted = 42205,
+                     kTooLarge = 42209, kStoreFailed = 50001, kTimedOut = 50002;
 
 }  // namespace tributary::schema

@@ -24,7 +24,8 @@ class Store {
   // Returns what the reference meant when `from` was written.
   VersionPtr resolve(const Version& from, const Reference& reference) const;
   std::vector<VersionPtr> referrers(const Version& version) const;
-  // Returns versions that have this schema: one in each context, some in a context, and one of a subject.
+  // Return versions that have this schema: one in each context, some in a context, and one of a subject. The
+  // first has more if a link's source has given the id to several schemas.
   std::vector<VersionPtr> in_each_context(const SchemaName& name) const;
   std::vector<VersionPtr> in_context(const SchemaName& name, std::string_view context, size_t most) const;
   VersionPtr in_subject(const SchemaName& name, std::string_view subject) const;
@@ -44,7 +45,8 @@ class Store {
     int32_t id = 0;        // 0: there has been none
     std::string topic_id;  // in which a writer has last noted it; empty if none has
   };
-  HighestId highest_id(std::string_view context, int32_t range) const;
+  // Of all contexts, also those of links.
+  HighestId highest_id(int32_t range) const;
   // Returns one for each way in which the key has been written. Compaction takes them for different keys.
   std::vector<Record> tombstones(const Key& key) const;
 
@@ -72,7 +74,7 @@ class Store {
   void remove(const VersionPtr& version) REQUIRES(mutex_);
   void displace(const VersionPtr& version, Offset offset) REQUIRES(mutex_);
   void index(const VersionPtr& version) REQUIRES(mutex_);
-  void note_id(const Version& version) REQUIRES(mutex_);
+  void note_id(const VersionPtr& version) REQUIRES(mutex_);
   std::vector<VersionPtr> versions_of(std::string_view subject) const REQUIRES(mutex_);
   std::vector<VersionPtr> first_in_each_context(const SchemaName& name) const REQUIRES(mutex_);
 
@@ -84,7 +86,8 @@ class Store {
   std::multimap<Place, Displaced> displaced_ GUARDED_BY(mutex_);
   std::map<std::string, Config, std::less<>> configs_ GUARDED_BY(mutex_);
   std::map<std::string, Mode, std::less<>> modes_ GUARDED_BY(mutex_);
-  std::map<StoredPlace, HighestId> highest_ids_ GUARDED_BY(mutex_);    // by context and range
+  std::map<int32_t, HighestId> highest_ids_ GUARDED_BY(mutex_);      // by range
+  std::multimap<SchemaName, VersionPtr> rivals_ GUARDED_BY(mutex_);  // of a link that has brought an id twice
   std::map<Key, std::set<std::string>> spellings_ GUARDED_BY(mutex_);  // other than ours
   std::set<std::string, std::less<>> links_ GUARDED_BY(mutex_);
   Totals totals_ GUARDED_BY(mutex_);

@@ -33,9 +33,7 @@ LinkAgent::LinkAgent(LinkService& service, link::LinkDefinition definition, clie
       security_(std::make_shared<const client::Security>(std::move(security))),
       gathers_(compile(*link_)),
       throttle_(throttle_of(*link_)),
-      arrivals_(service.schemas.registry()
-                    ? std::make_shared<SchemaArrivals>(service.schemas, *link_, *security_)
-                    : nullptr),
+      source_schemas_(std::make_shared<SourceSchemas>(service.schemas, *link_, *security_)),
       source_({service.node.control, *security_}, link_, [this] { plan_soon(); }),
       coordinator_(service, link_->name, [this] { plan_soon(); }),
       groups_(service, {service.node.control, *security_}, link_),
@@ -145,11 +143,15 @@ void LinkAgent::share_out(std::vector<link::Feed> feeds) {
   const link::SourceCatalog& source = *source_.catalog();
   const bool topic_ids =
       std::ranges::none_of(source.topics, [](const auto& topic) { return topic.second.id.is_zero(); });
+  std::vector<client::Address> brokers;
+  brokers.reserve(source.brokers.size());
+  for (const auto& [id, broker] : source.brokers) brokers.push_back({broker.host, broker.port});
+  source_schemas_->set_brokers(std::move(brokers));
   std::vector<LinkWork> parts(work_.size(), LinkWork{link_,
                                                      security_,
                                                      gathers_,
                                                      throttle_,
-                                                     arrivals_,
+                                                     source_schemas_,
                                                      source.cluster_id,
                                                      source.brokers,
                                                      topic_ids,

@@ -43,7 +43,7 @@ class LinkAgent {
   const std::shared_ptr<const client::Security> security_;
   const std::vector<std::shared_ptr<const link::GatherFlow>> gathers_;  // by flow
   const std::shared_ptr<LinkThrottle> throttle_;                        // null: no limit
-  const std::shared_ptr<SchemaArrivals> arrivals_;                      // null without a schema registry
+  const std::shared_ptr<SourceSchemas> source_schemas_;
   control::ImagePtr image_;
   std::shared_ptr<const link::MirrorTopics> mirrors_;
   SourceWatch source_;

@@ -1,7 +1,5 @@
 #include "links/schema_gate.h"
 
-#include <fmt/format.h>
-
 namespace tributary::broker {
 namespace {
 
@@ -20,7 +18,7 @@ void SchemaGate::on_response(const replica::ResponseTimes& times) {
 }
 
 replica::FetchAction SchemaGate::on_answer(const wire::FetchResponse::PartitionData& answer) {
-  if (question_ && arrivals_->is_answered(question_->number))
+  if (question_ && source_schemas_->is_answered(question_->number))
     checked_until_ = std::exchange(question_, std::nullopt)->until;
   const ByteView batches = answer.records.value_or(ByteView());
   for (size_t size = 0; size < batches.size();) {
@@ -58,7 +56,8 @@ std::optional<schema::SchemaName> SchemaGate::missing_for(const wire::BatchView&
 
 bool SchemaGate::is_settled(const schema::SchemaName& name, Offset offset) {
   if (settled_.contains(name)) return true;
-  if (!arrivals_->has_arrived(name) && (offset >= checked_until_ || arrivals_->is_at_source(name)))
+  if (!source_schemas_->has_arrived(name) &&
+      (offset >= checked_until_ || source_schemas_->is_at_source(name)))
     return false;
   if (settled_.size() == kMostSettled) settled_.clear();
   settled_.insert(name);
@@ -66,12 +65,9 @@ bool SchemaGate::is_settled(const schema::SchemaName& name, Offset offset) {
 }
 
 replica::FetchAction SchemaGate::wait_for(const schema::SchemaName& name, Offset source_end) {
-  const uint64_t number = arrivals_->ask();
+  const uint64_t number = source_schemas_->ask();
   if (!question_) question_ = Question{number, source_end};
-  const std::string fault = arrivals_->fault();
-  return {replica::FetchAction::Kind::kBackOff, -1,
-          fmt::format("waiting for the schema {} of the next records{}{}", schema::to_text(name),
-                      fault.empty() ? "" : ": ", fault)};
+  return {replica::FetchAction::Kind::kBackOff, -1, source_schemas_->waiting_for(name)};
 }
 
 }  // namespace tributary::broker

@@ -3,7 +3,7 @@
 #pragma once
 #include <set>
 
-#include "schemas/schema_arrivals.h"
+#include "schemas/source_schemas.h"
 #include "tributary/replica/fetch_target.h"
 
 namespace tributary::broker {
@@ -11,8 +11,8 @@ namespace tributary::broker {
 class SchemaGate final : public replica::FetchTarget {
  public:
   // `copy` must outlive the gate.
-  SchemaGate(replica::FetchTarget& copy, std::shared_ptr<SchemaArrivals> arrivals, size_t inflated_limit)
-      : copy_(copy), arrivals_(std::move(arrivals)), inflated_limit_(inflated_limit) {}
+  SchemaGate(replica::FetchTarget& copy, std::shared_ptr<SourceSchemas> source_schemas, size_t inflated_limit)
+      : copy_(copy), source_schemas_(std::move(source_schemas)), inflated_limit_(inflated_limit) {}
 
   replica::FetchAction begin() const override { return copy_.begin(); }
   replica::FetchPosition position() const override { return copy_.position(); }
@@ -27,7 +27,7 @@ class SchemaGate final : public replica::FetchTarget {
   replica::FetchAction wait_for(const schema::SchemaName& name, Offset source_end);
 
   replica::FetchTarget& copy_;
-  const std::shared_ptr<SchemaArrivals> arrivals_;
+  const std::shared_ptr<SourceSchemas> source_schemas_;
   const size_t inflated_limit_;
   std::set<schema::SchemaName> settled_;  // they have arrived, or the source does not have them
   TimestampMs settled_since_ms_ = 0;

@@ -5,7 +5,6 @@
 #include "tributary/base/assert.h"
 #include "tributary/link/aside_topic.h"
 #include "tributary/link/promotion.h"
-#include "tributary/schema/names.h"
 
 namespace tributary::broker {
 
@@ -180,10 +179,8 @@ void ShardLink::gather(Copy& copy) {
     TRIBUTARY_ASSERT(copy.source == nullptr, "a source must be in one lane only");
     copy.source = &source;
     log_transitions(source, work_->link->name, copy.feed, *copy.partition);
-    source.know(
-        {copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch(), copy.feed.ancestors,
-         shard_.node().schemas.known,
-         schema::linked_subject(has_schemas_flow(*work_->link) ? work_->link->name : "", copy.feed.topic)});
+    source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch(),
+                 copy.feed.ancestors, work_->source_schemas.get()});
     lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, source, gathering);
   };
   const auto set_back = [&copy](const std::string& why) {

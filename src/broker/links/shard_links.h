@@ -25,8 +25,8 @@ struct LinkWork {
   std::shared_ptr<const client::Security> security;
   std::vector<std::shared_ptr<const link::GatherFlow>> gathers;  // by flow; null: a mirror
   std::shared_ptr<LinkThrottle> throttle;                        // of this broker; null: no limit
-  std::shared_ptr<SchemaArrivals> arrivals;                      // null without a schema registry
-  std::string cluster_id;                                        // of the source
+  std::shared_ptr<SourceSchemas> source_schemas;
+  std::string cluster_id;  // of the source
   std::map<NodeId, link::SourceBroker> brokers;
   bool topic_ids = true;  // all topics of the source have ids
   std::vector<link::Feed> feeds;

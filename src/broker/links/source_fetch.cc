@@ -88,10 +88,8 @@ void SourceFetch::add(Copy copy, Partition& partition) {
   copy.backlog = link::Backlog(live_share(link));
   copy.router = link::ReadRouter(copy.feed.leader, way_.tells_rack, now_ms());
   copy.intake.emplace(partition);
-  const link::FlowDefinition& flow = link.flows[copy.feed.flow];
-  if (link_.work().arrivals && flow.name != link::kSchemasFlow &&
-      (has_schemas_flow(link) || !flow.filter.empty()))
-    copy.gate = std::make_unique<SchemaGate>(*copy.target, link_.work().arrivals,
+  if (has_schemas_flow(link) && link.flows[copy.feed.flow].name != link::kSchemasFlow)
+    copy.gate = std::make_unique<SchemaGate>(*copy.target, link_.work().source_schemas,
                                              partition.log().config().inflated_limit);
   const Copy& added = copies_.insert_or_assign(key, std::move(copy)).first->second;
   PeerFetch::add(key, added.feed.topic, partition, added.first_target());

@@ -159,6 +159,7 @@ void SchemaService::start(const std::string& own_address) {
 }
 
 void SchemaService::stop() {
+  is_stopping_ = true;
   if (host_) registry_->follower.stop();
   calls.stop();
   source_reads.stop();

@@ -28,6 +28,7 @@ class SchemaService {
   void open();
   void start(const std::string& own_address);
   void stop();
+  bool is_stopping() const { return is_stopping_; }  // any thread
 
   void follow(const control::ImagePtr& image);
   // By the names of the links.
@@ -49,6 +50,7 @@ class SchemaService {
   void count(const schema::Reply& reply);
 
   const std::function<std::string()> hold_;
+  std::atomic<bool> is_stopping_ = false;
   std::unique_ptr<Host> host_;
   registry::Registry* registry_ = nullptr;  // of the host
   std::array<Counter, 3> replies_;          // by success, fault of the client and fault of the registry

@@ -396,7 +396,7 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
                                       next_,
                                       home_.partition.log().config().inflated_limit,
                                       end_};
-  selection.schemas = {known_.catalog, known_.topic_in_catalog};
+  selection.schemas = {known_.catalog, key_.topic};
   if (flow_->replay) selection.times = flow_->replay->times;
   if (flow_->replay && flow_->replay->placement.spreads())
     selection.share = {&flow_->replay->placement, home_.partition.name().topic,

@@ -104,10 +104,6 @@ void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {
     planned.lineage = there.mirror->lineage_of(chosen.topic, there.id, there.partitions.size());
   const bool mirrors = link_.flows[chosen.flow].mode == FlowMode::kMirror;
   if (mirrors) planned.into = home_of(planned);
-  // A pattern for all topics does not mean to replace the schemas of this cluster.
-  if (mirrors && planned.into == wire::kSchemasTopic && has_schemas_flow(link_) &&
-      here_.image.find_topic(planned.into) && here_.mirrors.find(planned.into) == nullptr)
-    return;
   planned_.insert(planned.into);
   if (there.mirror && there.mirror->is_restoring()) {
     // A replay names its offsets, and a recovery replays a topic that it has made read-only.
@@ -182,6 +178,9 @@ std::vector<ChosenTopic> choose_topics(const LinkDefinition& link, const SourceC
       if (!patterns || !patterns->match(name) || (name.starts_with(kSideTopicPrefix) && !flow.replay))
         continue;
       std::string into = destination_of(link, flow, name);
+      // Only who names the topic means to replace the schemas of this cluster.
+      if (into == wire::kSchemasTopic && has_schemas_flow(link) && std::ranges::count(flow.topics, name) == 0)
+        continue;
       const bool is_new =
           flow.mode == FlowMode::kMirror ? mirrors.insert(into).second : gathered.emplace(into, name).second;
       if (is_new) chosen.push_back({i, name, std::move(into)});

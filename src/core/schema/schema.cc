@@ -7,23 +7,14 @@
 #include "avro/avro_schema.h"
 #include "json/json_schema.h"
 #include "protobuf/protobuf_schema.h"
+#include "tributary/schema/stored.h"
 
 namespace tributary::schema {
 namespace {
 
 constexpr std::string_view kTypeNames[] = {"AVRO", "PROTOBUF", "JSON"};
 
-}  // namespace
-
-std::string_view name_of(Type type) { return kTypeNames[static_cast<size_t>(type)]; }
-
-std::optional<Type> type_named(std::string_view name) {
-  const auto* found = std::ranges::find(kTypeNames, name);
-  if (found == std::end(kTypeNames)) return std::nullopt;
-  return static_cast<Type>(found - kTypeNames);
-}
-
-Result<SchemaPtr> parse(Type type, std::string_view text, std::vector<Import> imports) {
+Result<SchemaPtr> parse_as(Type type, std::string_view text, std::vector<Import> imports, bool is_stored) {
   if (text.size() > kLongestSchema)
     return fail(Errc::kTooLarge,
                 fmt::format("the schema has {} bytes, and the limit is {}; split it with references",
@@ -36,13 +27,31 @@ Result<SchemaPtr> parse(Type type, std::string_view text, std::vector<Import> im
   }
   switch (type) {
     case Type::kAvro:
-      return parse_avro(text, std::move(imports));
+      return parse_avro(text, std::move(imports), is_stored);
     case Type::kProtobuf:
       return protobuf::parse(text, std::move(imports));
     case Type::kJson:
       return json_schema::parse(text, std::move(imports));
   }
   return fail(Errc::kUnsupported, "this type of schema is unknown");
+}
+
+}  // namespace
+
+std::string_view name_of(Type type) { return kTypeNames[static_cast<size_t>(type)]; }
+
+std::optional<Type> type_named(std::string_view name) {
+  const auto* found = std::ranges::find(kTypeNames, name);
+  if (found == std::end(kTypeNames)) return std::nullopt;
+  return static_cast<Type>(found - kTypeNames);
+}
+
+Result<SchemaPtr> parse(Type type, std::string_view text, std::vector<Import> imports) {
+  return parse_as(type, text, std::move(imports), false);
+}
+
+Result<SchemaPtr> parse_stored(Type type, std::string_view text, std::vector<Import> imports) {
+  return parse_as(type, text, std::move(imports), true);
 }
 
 }  // namespace tributary::schema

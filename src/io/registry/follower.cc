@@ -7,6 +7,7 @@ namespace tributary::registry {
 namespace {
 
 constexpr std::chrono::seconds kReadEvery{10};
+constexpr std::chrono::seconds kWhileIncomplete{2};  // a starting broker soon knows that it is not held
 constexpr std::chrono::milliseconds kAfterFailure{50};
 
 std::optional<SchemaTopic> own_of(const std::vector<SchemaTopic>& topics) {
@@ -42,14 +43,21 @@ void Follower::refresh(Clock::duration age) {
   asked_.notify_one();
 }
 
+void Follower::pause(Clock::duration time) {
+  Lock lock(mutex_);
+  ended_.wait_for(lock, time, [this]() REQUIRES(mutex_) { return is_stopped_; });
+}
+
 Status Follower::catch_up(Topics topics, Clock::time_point deadline) {
   Lock lock(mutex_);
   const uint64_t first = begun_ + 1;  // an earlier round may have missed a record
+  const Clock::time_point brief = Clock::now() + kWhileIncomplete;
   while (last_good_.at(static_cast<size_t>(topics)) < first) {
     if (is_stopped_) return fail(Errc::kCancelled, "the broker is stopping");
     const Status& fault = topics == Topics::kOwn ? outcome_.own : outcome_.all;
     const bool is_late = Clock::now() >= deadline;
-    if (!fault && (is_late || (last_ >= first && fault.error().code == Errc::kUnsupported))) return fault;
+    if (!fault && (is_late || (Clock::now() >= brief && fault.error().code == Errc::kUnsupported)))
+      return fault;
     if (is_late) return fail(Errc::kIo, "the topic _schemas could not be read in time");
     wanted_ = std::max({wanted_, first, last_ + 1});
     asked_.notify_one();

@@ -63,6 +63,8 @@ Errc kind_of(ErrorCode code) {
     case ErrorCode::kNotEnoughReplicasAfterAppend:
     case ErrorCode::kKafkaStorageError:
       return Errc::kIo;
+    case ErrorCode::kInvalidRequest:
+      return Errc::kExists;
     default:
       return Errc::kUnsupported;
   }

@@ -12,7 +12,8 @@ Status create_own_topic(client::Cluster& cluster, int16_t replicas);
 // Returns when all in-sync replicas have the records. The leader appends them only if the first gets the
 // offset `at`, so of all writers that have read up to there, one succeeds.
 //
-// kBusy: they were not appended, but another attempt may succeed. kIo: they may have been.
+// kBusy: they were not appended, but another attempt may succeed. kIo: they may have been. kExists: the topic
+// is a mirror.
 Status append_at(client::Cluster& cluster, const SchemaTopic& topic, Offset at,
                  const std::vector<schema::Record>& records);
 

@@ -5,7 +5,6 @@
 #include "own_topic.h"
 #include "tributary/base/text.h"
 #include "tributary/http/uri.h"
-#include "tributary/schema/names.h"
 
 namespace tributary::registry {
 namespace {
@@ -101,7 +100,10 @@ schema::Outcome Registry::call(const schema::Call& call, const schema::Rights& r
   if (auto reply = from_memory(*request, rights)) return {std::move(*reply)};
   auto outcome = read_and_answer(*request, rights);
   if (outcome) return std::move(*outcome);
-  const int code = outcome.error().code == Errc::kUnsupported ? schema::kStoreFailed : schema::kTimedOut;
+  const Errc fault = outcome.error().code;
+  const int code = fault == Errc::kExists        ? schema::kNotPermitted
+                   : fault == Errc::kUnsupported ? schema::kStoreFailed
+                                                 : schema::kTimedOut;
   return {schema::error_reply(code, outcome.error().message)};
 }
 
@@ -117,7 +119,7 @@ Result<schema::Outcome> Registry::read_and_answer(const schema::Request& request
   Plan first = plan(request, rights);
   if (first.outcome.records.empty()) return std::move(first.outcome);
   TRIBUTARY_ASSIGN(schema::Outcome outcome, write(std::move(first), request, rights, deadline));
-  if (removes_records(outcome)) std::this_thread::sleep_for(kLease);
+  if (removes_records(outcome)) follower.pause(kLease);
   return outcome;
 }
 
@@ -131,8 +133,9 @@ Result<schema::Outcome> Registry::write(Plan next, const schema::Request& reques
         Clock::now() < deadline ? append(next) : fail(Errc::kBusy, "too many writes are waiting");
     if (written) return std::move(next.outcome);
     if (written.error().code == Errc::kIo) in_doubt = std::move(next.outcome);
-    if (written.error().code != Errc::kUnsupported && Clock::now() + kLongestPause < deadline) {
-      std::this_thread::sleep_for(pause);
+    if ((written.error().code == Errc::kBusy || written.error().code == Errc::kIo) &&
+        Clock::now() + kLongestPause < deadline) {
+      follower.pause(pause);
       written = follower.catch_up(Topics::kOwn, deadline);
     }
     if (!written)
@@ -168,13 +171,9 @@ Result<schema::Choice> Registry::choose(const schema::SchemaName& name, std::str
   return choice;
 }
 
-// A link's filter names the link's context, but the source may have copied the record from a third cluster.
 Result<schema::SchemaPtr> Registry::parsed(const schema::SchemaName& name, std::string_view subject) {
-  auto choice = choose(name, subject);
-  if (const auto [context, plain] = schema::split_subject(subject); !choice && !context.empty())
-    choice = choose(name, plain);
-  TRIBUTARY_TRY(choice);
-  return cache_.parsed(*follower.state().store, *choice->version);
+  TRIBUTARY_ASSIGN(const schema::Choice choice, choose(name, subject));
+  return cache_.parsed(*follower.state().store, *choice.version);
 }
 
 Result<schema::SchemaPtr> Registry::Finder::find(const schema::SchemaName& name, std::string_view subject) {

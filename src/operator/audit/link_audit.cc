@@ -2,6 +2,7 @@
 #include "stages.h"
 #include "tributary/link/plan.h"
 #include "tributary/ops/archive_hold.h"
+#include "tributary/ops/link_schemas.h"
 
 namespace tributary::audit {
 namespace {
@@ -54,6 +55,9 @@ std::vector<link::ChosenTopic> LinkAudit::choose_topics() {
     if (!topic.internal) catalog.topics[topic.name];
   }
   std::vector<link::ChosenTopic> chosen = link::choose_topics(definition_, catalog);
+  std::erase_if(chosen, [&](const link::ChosenTopic& one) {
+    return ops::spares_schemas(route_.status, definition_.flows[one.flow], one.topic, one.into);
+  });
   std::set<std::string> left_out = route_.target.place().links.at(subject_.link);
   for (const auto& [name, record] : route_.target.mirrors()) {
     if (record.link == subject_.link && link::is_copied(record.state) && route_.target.topic(name) != nullptr)

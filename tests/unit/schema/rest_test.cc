@@ -175,9 +175,13 @@ TEST_F(RestTest, Modes_RefuseChangesOrTakeIds) {
   EXPECT_EQ(call.add("b", record_with({"y", "z?"})), 42205);
 }
 
-TEST_F(RestTest, Contexts_HaveTheirOwnIds) {
+TEST_F(RestTest, Contexts_MayHaveTheSameIdOnlyByImport) {
   EXPECT_EQ(call.add("a", record_with({"x"})), 1);
-  EXPECT_EQ(call("POST /contexts/.test/subjects/b/versions", record_with({"y"}))["id"], 1);
+  EXPECT_EQ(call.add(":.test:b", record_with({"y?"})), 2);
+  Json with_id = record_with({"y"});
+  with_id["id"] = 1;
+  call("PUT /contexts/.test/mode?force=true", {{"mode", "IMPORT"}});
+  EXPECT_EQ(call("POST /contexts/.test/subjects/b/versions", with_id)["id"], 1);
   EXPECT_EQ(call("GET /contexts"), Json({".", ".test"}));
   EXPECT_EQ(call("GET /contexts/.test/subjects"), Json({":.test:b"}));
   EXPECT_EQ(call("GET /subjects?subjectPrefix=:.:"), Json({"a"}));
@@ -215,6 +219,12 @@ TEST_F(RestTest, Rights_HideAndProtectSubjects) {
         "GET /subjects/missing/versions", "DELETE /subjects/open", "PUT /config", "PUT /mode/open"})
     EXPECT_EQ(call(line), 40301) << line;
   EXPECT_EQ(call.add("open", whole_with_part(1)), 40301);
+  call.rights.allows = [](Right right, std::string_view subject) {
+    return subject == "open" && right != Right::kWrite;
+  };
+  EXPECT_EQ(call.add("open", record_with({"x"})), 1);
+  EXPECT_EQ(call.add("open", record_with({"x", "y?"})), 40301);
+  EXPECT_EQ(call("PUT /mode/open?force=true", {{"mode", "IMPORT"}}), 40301);
 }
 
 }  // namespace

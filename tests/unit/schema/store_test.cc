@@ -45,6 +45,31 @@ TEST_F(StoreTest, TakenOverText_IsServedUnchangedAndFound) {
   EXPECT_EQ(call.add("c", record_with({"y"})), 42);
 }
 
+TEST_F(StoreTest, InvalidSchemaThatWasTakenOver_IsFoundButNotAdded) {
+  const Json body{
+      {"schema",
+       R"({"type":"record","name":"R","namespace":"my-db","fields":[{"name":"x","type":"int","default":null}]})"}};
+  ASSERT_TRUE(call.append(foreign(key_of("a"), "a", 50, body)));
+  EXPECT_EQ(call.add("a", body), 50);
+  EXPECT_EQ(call("POST /subjects/a", body)["id"], 50);
+  EXPECT_EQ(call.add("b", body), 42201);
+  EXPECT_EQ(call.add("a", record_with({"x"})), 51);
+}
+
+TEST_F(StoreTest, SubjectOfAMirror_GoesOnFromTheVersionsOfItsSource) {
+  eu.site.id_range = 1;
+  const Json id = eu.add("bids-value", record_with({"x"}));
+  call.copy_from("eu", eu);
+  call.site.origins_of = [](std::string_view) { return std::vector<Origin>{{"eu", "bids"}, {}}; };
+  EXPECT_EQ(call.add("eu.bids-value", record_with({"x", "y"})), 409);
+  EXPECT_EQ(call("DELETE /subjects/eu.bids-value"), 42205);
+  EXPECT_EQ(call("POST /subjects/eu.bids-value/versions", record_with({"x", "y?"}))["version"], 2);
+  EXPECT_EQ(call.add("eu.bids-value", record_with({"x"})), id);
+  EXPECT_EQ(call("DELETE /subjects/eu.bids-value/versions/1"), 42205);
+  EXPECT_EQ(call("DELETE /subjects/eu.bids-value"), Json({2}));
+  EXPECT_EQ(call("GET /subjects/eu.bids-value/versions"), Json({1}));
+}
+
 TEST_F(StoreTest, PermanentDelete_RemovesEverySpellingAndKeepsTheHighestId) {
   ASSERT_TRUE(call.append(
       foreign(R"({"subject":"a","version":1,"magic":0,"keytype":"SCHEMA"})", "a", 9, record_with({"x"}))));
@@ -69,6 +94,7 @@ TEST_F(StoreTest, ForeignAndBrokenRecords_StopNothingElse) {
   EXPECT_FALSE(call.append({"hello", "world"}));
   EXPECT_FALSE(call.append({key_of("a"), std::string(10'000, '[') + std::string(10'000, ']')}));
   EXPECT_FALSE(call.append(foreign(key_of("a"), "a", -1, record_with({"x"}))));
+  EXPECT_FALSE(call.append({Key{Key::Kind::kConfig, ""}.text(), R"({"compatibilityLevel":"SOME"})"}));
   EXPECT_TRUE(call.append({R"({"keytype":"NOOP","magic":0})", std::nullopt}));
   EXPECT_TRUE(call.append({R"({"keytype":"ASSOC","magic":0})", "?"}));
   EXPECT_TRUE(call.append(foreign(key_of("broken"), "broken", 1, {{"schema", "{"}})));
@@ -133,7 +159,18 @@ TEST_F(StoreTest, OverlappingIds_AreChosenByTheTopicOrRefused) {
   EXPECT_EQ(call("GET /subjects/us.bids-value/versions/latest")["subject"], ":.us:bids-value");
   EXPECT_EQ(first_field("1?subject=bids-value"), "refused");
   EXPECT_THAT(call.message, testing::HasSubstr("schema.registry.id.range"));
-  EXPECT_THAT(call.store->totals().overlap, testing::HasSubstr("link eu"));
+  EXPECT_THAT(call.store->totals().overlap, testing::HasSubstr("_schemas.eu"));
+}
+
+TEST_F(StoreTest, WithoutRanges_NoKnownIdIsGivenAndNoRepeatedOneIsGuessed) {
+  eu.add("bids-value", record_with({"old"}));
+  call.copy_from("eu", eu);
+  EXPECT_EQ(call.add("own-value", record_with({"own"})), 2);
+  us.add("bids-value", record_with({"new"}));  // the region starts again with nothing
+  call.copy_from("eu", us);
+  for (const char* query : {"1", "1?subject=bids-value", "1?subject=:.eu:bids-value"})
+    EXPECT_EQ(first_field(query), "refused");
+  EXPECT_THAT(call.store->totals().overlap, testing::HasSubstr("its successor"));
 }
 
 TEST_F(StoreTest, RandomCalls_SurviveCompactionAndNeverRepeatAnId) {

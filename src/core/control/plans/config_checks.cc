@@ -109,16 +109,18 @@ Checked<void> check_tiering(const ConfigMap& configs, const ConfigView& view) {
 Checked<void> check_schemas(std::string_view topic, const ConfigMap& configs, const SettingNames& touched,
                             const ConfigView& view) {
   const auto value = [&](std::string_view name) { return view.topic_value(name, &configs).value_or(""); };
-  if (view.broker_setting("schema.registry.listen").value.value_or("").empty()) {
-    for (const std::string_view name : {"schema.validation.key", "schema.validation.value"}) {
-      if (touched.contains(name) && value(name) != "none")
-        return refuse(
-            ErrorCode::kInvalidConfig,
-            fmt::format("{} needs the schema registry. Set schema.registry.listen on all nodes first.",
-                        name));
-    }
-    return {};
+  const bool has_registry = !view.broker_setting("schema.registry.listen").value.value_or("").empty();
+  for (const std::string_view name : {"schema.validation.key", "schema.validation.value"}) {
+    if (!touched.contains(name) || value(name) == "none" || (has_registry && !wire::holds_schemas(topic)))
+      continue;
+    return refuse(
+        ErrorCode::kInvalidConfig,
+        has_registry
+            ? fmt::format("{} holds the schemas themselves, so it cannot demand one.", topic)
+            : fmt::format("{} needs the schema registry. Set schema.registry.listen on all nodes first.",
+                          name));
   }
+  if (!has_registry) return {};
   const bool has_retention = value("retention.ms") != "-1" || value("retention.bytes") != "-1";
   if (!wire::holds_schemas(topic) || !has_retention ||
       value("cleanup.policy").find("delete") == std::string::npos)

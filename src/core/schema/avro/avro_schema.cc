@@ -75,10 +75,10 @@ class AvroSchema final : public Schema {
 }  // namespace
 }  // namespace avro
 
-Result<SchemaPtr> parse_avro(std::string_view text, std::vector<Import> imports) {
+Result<SchemaPtr> parse_avro(std::string_view text, std::vector<Import> imports, bool is_stored) {
   TRIBUTARY_ASSIGN(const avro::NamedTypes imported, avro::AvroSchema::types_of(imports));
   avro::Types types;
-  TRIBUTARY_TRY(avro::parse_types(text, imported, types));
+  TRIBUTARY_TRY(avro::parse_types(text, imported, is_stored, types));
   return std::make_shared<const avro::AvroSchema>(std::move(types), std::move(imports));
 }
 

@@ -32,9 +32,9 @@ std::optional<Kind> kind_named(std::string_view name) {
 
 bool is_primitive(std::optional<Kind> kind) { return kind && *kind <= Kind::kString; }
 
-bool is_name(std::string_view name) {
-  static const re2::RE2 kName(R"([\pL_][\pL\p{Nd}_]*)");
-  return re2::RE2::FullMatch({name.data(), name.size()}, kName);
+bool is_name(std::string_view name, bool is_stored) {
+  static const re2::RE2 kName(R"([\pL_][\pL\p{Nd}_]*)"), kStoredName(R"([\pL\p{Nd}_$@# -]+)");
+  return re2::RE2::FullMatch({name.data(), name.size()}, is_stored ? kStoredName : kName);
 }
 
 Name name_in(const std::string& space, const std::string& name) {
@@ -85,7 +85,8 @@ void drop_repeated(std::vector<T>& all) {
 
 class TypeReader {
  public:
-  TypeReader(const NamedTypes& imported, Types& types) : imported_(imported), types_(types) {}
+  TypeReader(const NamedTypes& imported, bool is_stored, Types& types)
+      : imported_(imported), is_stored_(is_stored), types_(types) {}
 
   bool uses_names_early() const { return uses_names_early_; }
 
@@ -105,7 +106,7 @@ class TypeReader {
   }
 
   Status check_name(std::string_view name, std::string_view of) const {
-    if (is_name(name)) return {};
+    if (is_name(name, is_stored_)) return {};
     return refuse(fmt::format(
         "'{:.100}' cannot be {}: it must begin with a letter or _, and go on with letters, digits or _", name,
         of));
@@ -312,6 +313,7 @@ class TypeReader {
   }
 
   const NamedTypes& imported_;
+  const bool is_stored_;
   Types& types_;
   std::map<Kind, const Node*> primitives_;  // without properties
   std::map<std::string, Node*> awaited_;    // their definitions have not ended
@@ -323,17 +325,18 @@ class TypeReader {
 
 }  // namespace
 
-Status parse_types(std::string_view text, const NamedTypes& imported, Types& types) {
+Status parse_types(std::string_view text, const NamedTypes& imported, bool is_stored, Types& types) {
   const auto json = read_tree(text, kDeepestSchema);
   if (!json) return fail(json.error().code, "the schema " + json.error().message);
-  TypeReader reader(imported, types);
+  TypeReader reader(imported, is_stored, types);
   TRIBUTARY_TRY(reader.read_all(*json));
   TRIBUTARY_TRY(check_depth(*types.root));
+  if (is_stored) return {};
   TRIBUTARY_TRY(check_defaults(types));
   if (!reader.uses_names_early()) return {};
   // The registry stores the printed text, in which definitions have moved to their first use.
   Types again;
-  TypeReader second(imported, again);
+  TypeReader second(imported, false, again);
   if (second.read_all(
           read_tree(print_types(*types.root, Style::kJava, imported), kDeepestSchema).value_or(JsonTree())) &&
       check_defaults(again))

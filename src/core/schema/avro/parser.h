@@ -4,7 +4,7 @@
 
 namespace tributary::schema::avro {
 
-// The text may use the types in `imported`.
-Status parse_types(std::string_view text, const NamedTypes& imported, Types& types);
+// The text may use the types in `imported`. For `is_stored`, see parse_stored().
+Status parse_types(std::string_view text, const NamedTypes& imported, bool is_stored, Types& types);
 
 }  // namespace tributary::schema::avro

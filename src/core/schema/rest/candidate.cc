@@ -1,6 +1,7 @@
 #include "rest/candidate.h"
 
 #include "tributary/base/text.h"
+#include "tributary/schema/stored.h"
 
 namespace tributary::schema::rest {
 namespace {
@@ -93,10 +94,14 @@ Answer<void> Candidate::read_references(const Json& list) {
 Answer<void> Candidate::parse_text() {
   const Version draft{
       .subject = subject_, .definition = std::make_shared<const Definition>(definition), .since = INT64_MAX};
-  auto imports = exchange_.cache.imports(exchange_.store, draft);
-  auto schema =
-      imports ? parse(definition.type, sent_text, std::move(*imports)) : tl::unexpected(imports.error());
-  if (!schema) return invalid_schema(schema.error());
+  const auto imports = exchange_.cache.imports(exchange_.store, draft);
+  if (!imports) return invalid_schema(imports.error());
+  auto schema = parse(definition.type, sent_text, *imports);
+  if (!schema) {
+    fault_ = schema.error();
+    schema = parse_stored(definition.type, sent_text, *imports);
+  }
+  if (!schema) return invalid_schema(*fault_);
   schema_ = std::move(*schema);
   definition.text = schema_->print(form_);
   if (definition.text.size() + definition.metadata.size() + definition.rules.size() <= kLongestSchema)
@@ -104,6 +109,8 @@ Answer<void> Candidate::parse_text() {
   return refuse(kTooLarge, "The printed schema with its metadata and rules has more than {} bytes",
                 kLongestSchema);
 }
+
+Answer<void> Candidate::check_valid() const { return fault_ ? invalid_schema(*fault_) : Answer<void>(); }
 
 void Candidate::inherit(const Definition& previous) {
   if (!has_metadata_) definition.metadata = previous.metadata;

@@ -13,6 +13,8 @@ class Candidate {
   VersionPtr find_among(const std::vector<VersionPtr>& versions) const;
   // Returns why the level in force does not let it follow these versions, which begin with the oldest.
   Answer<std::vector<std::string>> conflicts_with(std::vector<VersionPtr> versions) const;
+  // Another registry may have stored an invalid schema. It can be looked up and imported, but not added.
+  Answer<void> check_valid() const;
   // Takes over the metadata and the rules that the request leaves out.
   void inherit(const Definition& previous);
 
@@ -33,6 +35,7 @@ class Candidate {
   Config config_;
   Form form_;
   SchemaPtr schema_;
+  std::optional<Error> fault_;
   bool has_metadata_ = false, has_rules_ = false;
 };
 

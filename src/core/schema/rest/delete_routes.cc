@@ -21,11 +21,9 @@ Answer<void> check_unreferenced(const Exchange& exchange, const std::vector<Vers
 // A topic that was taken over has no note of its highest id, which compaction would then forget.
 void remove_for_good(Exchange& exchange, const std::vector<VersionPtr>& doomed) {
   const std::string& subject = doomed.front()->subject;
-  const std::string_view context = context_of(subject);
   for (const VersionPtr& version : doomed) {
-    const auto [highest, noted_in] = exchange.store.highest_id(context, (version->id - 1) / kIdsInRange);
-    if (version->id == highest)
-      exchange.append({highest_id_record(qualified(context, ""), highest, noted_in)});
+    const auto [highest, noted_in] = exchange.store.highest_id((version->id - 1) / kIdsInRange);
+    if (version->id == highest) exchange.append({highest_id_record(highest, noted_in)});
     exchange.append(exchange.store.tombstones({Key::Kind::kSchema, subject, version->number}));
   }
   if (exchange.store.versions(subject).size() > doomed.size()) return;
@@ -42,16 +40,16 @@ std::string_view how_deleted(bool is_permanent) {
 Answer<Json> delete_subject(Exchange& exchange) {
   const bool is_permanent = exchange.flag("permanent");
   REST_ASSIGN(const std::string subject, exchange.subject(Right::kDelete));
-  REST_ASSIGN(const auto all, exchange.versions(subject, true));
-  REST_TRY(exchange.check_writable(subject));
-  const auto live = exchange.versions(subject, false);
-  if (is_permanent && live)
+  REST_ASSIGN(const auto with_inherited, exchange.versions(subject, true));
+  REST_TRY(exchange.check_writable(with_inherited.back()->subject));
+  const std::vector<VersionPtr> all = exchange.store.versions(subject), live = live_ones(all);
+  if (is_permanent && !live.empty())
     return refuse(kSubjectIsLive, "Subject '{}' was not deleted first before being permanently deleted",
                   subject);
-  if (!is_permanent && !live)
+  if (!is_permanent && live.empty())
     return refuse(kSubjectIsDeleted,
                   "Subject '{}' was soft deleted. Set permanent=true to delete permanently", subject);
-  const std::vector<VersionPtr>& doomed = is_permanent ? all : *live;
+  const std::vector<VersionPtr>& doomed = is_permanent ? all : live;
   REST_TRY(check_unreferenced(exchange, doomed, is_permanent));
   is_permanent ? remove_for_good(exchange, doomed)
                : exchange.append({deleted_subject_record(subject, all.back()->number)});
@@ -67,7 +65,7 @@ Answer<Json> delete_version(Exchange& exchange) {
   REST_ASSIGN(const std::string subject, exchange.subject(Right::kDelete));
   REST_ASSIGN(const VersionPtr version,
               exchange.version(subject, number, is_permanent || (number != "latest" && number != "-1")));
-  REST_TRY(exchange.check_writable(subject));
+  REST_TRY(exchange.check_writable(version->subject));
   if (is_permanent && !version->is_deleted)
     return refuse(kVersionIsLive, "Version {} of '{}' was not deleted first before being permanently deleted",
                   version->number, subject);

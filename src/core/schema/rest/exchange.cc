@@ -54,6 +54,11 @@ Answer<std::optional<std::string>> text_member_of(const Json& object, const char
   return found->get<std::string>();
 }
 
+std::vector<VersionPtr> live_ones(std::vector<VersionPtr> versions) {
+  std::erase_if(versions, [](const VersionPtr& version) { return version->is_deleted; });
+  return versions;
+}
+
 Json property_of(const Definition& definition, const std::string& name) {
   const Json metadata = read_json<Json>(definition.metadata);
   const Json* properties = member_of(metadata, "properties");
@@ -106,21 +111,23 @@ Answer<std::string> Exchange::subject(Right right) const {
   return subject;
 }
 
-Answer<std::string> Exchange::subject_to_read() const {
-  REST_ASSIGN(std::string asked, subject(Right::kRead));
-  const std::string_view topic = topic_of(asked);
-  if (topic.empty()) return asked;
-  for (const Origin& origin : site.origins_of(topic)) {
-    if (origin.link.empty() || origin.topic.empty() || !store.versions(asked).empty()) continue;
-    std::string there = linked_subject(origin.link, origin.topic + asked.substr(topic.size()));
-    if (!store.versions(there).empty()) return there;
+std::vector<VersionPtr> Exchange::all_versions(const std::string& subject) const {
+  std::vector<VersionPtr> own = store.versions(subject);
+  const std::string_view topic = topic_of(subject);
+  for (const Origin& origin : topic.empty() ? std::vector<Origin>() : site.origins_of(topic)) {
+    if (origin.topic.empty()) continue;
+    std::vector<VersionPtr> all =
+        store.versions(linked_subject(origin.link, origin.topic + subject.substr(topic.size())));
+    if (!own.empty())
+      std::erase_if(all, [&](const VersionPtr& one) { return one->number >= own.front()->number; });
+    all.insert(all.end(), own.begin(), own.end());
+    return all;
   }
-  return asked;
+  return own;
 }
 
 Answer<std::vector<VersionPtr>> Exchange::versions(const std::string& subject, bool with_deleted) const {
-  std::vector<VersionPtr> all = store.versions(subject);
-  if (!with_deleted) std::erase_if(all, [](const VersionPtr& one) { return one->is_deleted; });
+  std::vector<VersionPtr> all = with_deleted ? all_versions(subject) : live_ones(all_versions(subject));
   if (all.empty()) return refuse(kNoSubject, "Subject '{}' not found.", subject);
   return all;
 }
@@ -134,6 +141,8 @@ Answer<VersionPtr> Exchange::version(const std::string& subject, std::string_vie
   if (found && (with_deleted || !found->is_deleted)) return found;
   REST_ASSIGN(const auto all, versions(subject, with_deleted));
   if (wanted == -1) return all.back();
+  if (const auto inherited = std::ranges::find(all, wanted, &Version::number); inherited != all.end())
+    return *inherited;
   return refuse(kNoVersion, "Version {} not found.", wanted);
 }
 

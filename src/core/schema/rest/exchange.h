@@ -14,7 +14,7 @@ inline constexpr int kNoSubject = 40401, kNoVersion = 40402, kNoSchema = 40403, 
                      kSubjectIsLive = 40405, kVersionIsDeleted = 40406, kVersionIsLive = 40407,
                      kNoConfig = 40408, kNoMode = 40409, kIncompatible = 409, kInvalidSchema = 42201,
                      kInvalidVersion = 42202, kInvalidLevel = 42203, kInvalidMode = 42204,
-                     kNotPermitted = 42205, kIsReferenced = 42206, kOtherId = 42207, kInvalidSubject = 42208;
+                     kIsReferenced = 42206, kOtherId = 42207, kInvalidSubject = 42208;
 
 struct Refusal {
   int code;
@@ -60,8 +60,8 @@ struct Exchange {
   Answer<void> need(Right right, std::string_view subject) const;
   // Checks the right to the subject in the path, and returns it or that of which it is an alias.
   Answer<std::string> subject(Right right) const;
-  // The same for reading. The subject of a mirror stands for that of its source, unless it exists here.
-  Answer<std::string> subject_to_read() const;
+  // The subject of a mirror begins with the versions of its source, up to its first own one.
+  std::vector<VersionPtr> all_versions(const std::string& subject) const;
   // Fails if there are none. The oldest comes first.
   Answer<std::vector<VersionPtr>> versions(const std::string& subject, bool with_deleted) const;
   // `number` may be latest or -1.
@@ -97,6 +97,7 @@ Route delete_subject, delete_version;
 // setting_routes.cc
 Route get_config, put_config, delete_config, get_mode, put_mode, delete_mode;
 
+std::vector<VersionPtr> live_ones(std::vector<VersionPtr> versions);
 // Returns a property in the metadata of a definition, or null.
 Json property_of(const Definition& definition, const std::string& name);
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/crypto/hash.h"
+#include "tributary/schema/stored.h"
 
 namespace tributary::schema {
 namespace {
@@ -34,7 +35,7 @@ Result<SchemaPtr> ParseCache::parsed(Walk& walk, const Version& version) {
     if (const auto known = kept_.find(definition); known != kept_.end()) return known->second.schema;
   }
   TRIBUTARY_ASSIGN(std::vector<Import> resolved, imports(walk, version));
-  Result<SchemaPtr> schema = parse(definition->type, definition->text, std::move(resolved));
+  Result<SchemaPtr> schema = parse_stored(definition->type, definition->text, std::move(resolved));
   if (!schema)
     schema =
         fail(Errc::kInvalidArgument, fmt::format("version {} of the subject '{}' cannot be parsed: {}",

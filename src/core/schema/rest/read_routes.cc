@@ -10,7 +10,7 @@ constexpr size_t kMostListedSchemas = 1000, kMostUsesOfId = 100'000;
 constexpr std::string_view kAnyContext = ":*:";
 
 Answer<VersionPtr> named_version(const Exchange& exchange) {
-  REST_ASSIGN(const std::string subject, exchange.subject_to_read());
+  REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
   return exchange.version(subject, exchange.names[1], exchange.flag("deleted"));
 }
 
@@ -85,7 +85,7 @@ Answer<Json> list_contexts(Exchange& exchange) {
 }
 
 Answer<Json> list_versions(Exchange& exchange) {
-  REST_ASSIGN(const std::string subject, exchange.subject_to_read());
+  REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
   REST_ASSIGN(const auto versions, exchange.versions(subject, is_listed(exchange, false)));
   Json numbers = Json::array();
   for (const VersionPtr& version : versions) {
@@ -97,10 +97,11 @@ Answer<Json> list_versions(Exchange& exchange) {
 Answer<Json> list_schemas(Exchange& exchange) {
   std::vector<VersionPtr> all;
   for (const Store::Subject& subject : subjects_with_prefix(exchange, Right::kRead)) {
-    const auto versions = exchange.versions(subject.name, exchange.flag("deleted"));
-    if (!versions) continue;
-    all.insert(all.end(), exchange.flag("latestOnly") ? versions->end() - 1 : versions->begin(),
-               versions->end());
+    std::vector<VersionPtr> versions = exchange.store.versions(subject.name);
+    if (!exchange.flag("deleted")) versions = live_ones(std::move(versions));
+    if (versions.empty()) continue;
+    all.insert(all.end(), exchange.flag("latestOnly") ? versions.end() - 1 : versions.begin(),
+               versions.end());
   }
   Json shown = Json::array();
   for (auto [i, end] = exchange.page(all.size(), kMostListedSchemas); i < end; ++i) {
@@ -131,7 +132,7 @@ Answer<Json> list_referrers(Exchange& exchange) {
 
 // The request has the values of a repeated option in separate lines.
 Answer<Json> find_by_metadata(Exchange& exchange) {
-  REST_ASSIGN(const std::string subject, exchange.subject_to_read());
+  REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
   REST_ASSIGN(const auto versions, exchange.versions(subject, exchange.flag("deleted")));
   const auto keys = split(exchange.option("key"), '\n'), values = split(exchange.option("value"), '\n');
   if (keys.size() != values.size()) return refuse(kBadRequest, "Give one value for each key");
@@ -148,8 +149,7 @@ Answer<Json> get_by_name(Exchange& exchange) {
   REST_ASSIGN(const VersionPtr version, named_schema(exchange));
   REST_ASSIGN(Json json, exchange.show_schema(*version));
   if (exchange.flag("fetchMaxId"))
-    json["maxId"] =
-        exchange.store.highest_id(context_of(version->subject), (version->id - 1) / kIdsInRange).id;
+    json["maxId"] = exchange.store.highest_id((version->id - 1) / kIdsInRange).id;
   return json;
 }
 

@@ -24,23 +24,18 @@ Answer<void> check_name(const std::string& subject) {
   return {};
 }
 
-std::vector<VersionPtr> live_ones(std::vector<VersionPtr> versions) {
-  std::erase_if(versions, [](const VersionPtr& version) { return version->is_deleted; });
-  return versions;
-}
-
 // A restored topic may lack the last ids that were given, and other clusters may have records with them. So
 // does an empty topic after the loss of a region. Then the ids go on at a distance that depends on the topic.
-Answer<int32_t> next_id(Exchange& exchange, std::string_view context) {
+Answer<int32_t> next_id(Exchange& exchange) {
   const int64_t range = exchange.site.id_range;
-  const auto [highest, noted_in] = exchange.store.highest_id(context, exchange.site.id_range);
+  const auto [highest, noted_in] = exchange.store.highest_id(exchange.site.id_range);
   int64_t id = std::max<int64_t>(highest, range * kIdsInRange) + 1;
   if (noted_in != exchange.topic_id && (range > 0 || !noted_in.empty()))
     id += kLeastSkippedIds + crc32c(as_bytes(exchange.topic_id)) % (kMostSkippedIds - kLeastSkippedIds);
   if (id > (range + 1) * kIdsInRange)
     return refuse(kNotPermitted,
                   "The ids of range {} are used up; set schema.registry.id.range to a free one", range);
-  exchange.append({highest_id_record(qualified(context, ""), static_cast<int32_t>(id), exchange.topic_id)});
+  exchange.append({highest_id_record(static_cast<int32_t>(id), exchange.topic_id)});
   return static_cast<int32_t>(id);
 }
 
@@ -51,7 +46,8 @@ Answer<void> identify(Exchange& exchange, const Candidate& candidate, const std:
   Definition as_sent = candidate.definition;
   as_sent.text = candidate.sent_text;
   std::vector<VersionPtr> same;
-  if (const VersionPtr deleted = candidate.find_among(earlier)) same.push_back(deleted);
+  if (const VersionPtr deleted = candidate.find_among(earlier); deleted && deleted->link.empty())
+    same.push_back(deleted);
   for (const Guid& guid : {candidate.definition.guid(), as_sent.guid()}) {
     for (const VersionPtr& other : exchange.store.in_context(guid, context, 1))
       if (other->definition->type == as_sent.type) same.push_back(other);
@@ -61,7 +57,7 @@ Answer<void> identify(Exchange& exchange, const Candidate& candidate, const std:
     version.definition = same.front()->definition;
     return {};
   }
-  REST_ASSIGN(version.id, next_id(exchange, context));
+  REST_ASSIGN(version.id, next_id(exchange));
   return {};
 }
 
@@ -79,10 +75,8 @@ Answer<void> import_version(Exchange& exchange, const Candidate& candidate, Vers
       taken && taken->id != version.id)
     return refuse(kNotPermitted, "Version {} of the subject has another schema, with the id {}",
                   taken->number, taken->id);
-  const std::string_view context = context_of(version.subject);
-  const auto [highest, noted_in] = exchange.store.highest_id(context, (version.id - 1) / kIdsInRange);
-  if (version.id > highest)
-    exchange.append({highest_id_record(qualified(context, ""), version.id, noted_in)});
+  const auto [highest, noted_in] = exchange.store.highest_id((version.id - 1) / kIdsInRange);
+  if (version.id > highest) exchange.append({highest_id_record(version.id, noted_in)});
   return {};
 }
 
@@ -112,11 +106,12 @@ Answer<void> check_room(const Exchange& exchange, const std::vector<VersionPtr>&
 
 }  // namespace
 
+// To hear the id of a schema that the subject has already, the right to read is enough.
 Answer<Json> register_version(Exchange& exchange) {
-  REST_ASSIGN(const std::string subject, exchange.subject(Right::kWrite));
+  REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
   REST_TRY(check_name(subject));
   REST_ASSIGN(Candidate candidate, Candidate::read(exchange, subject));
-  const std::vector<VersionPtr> earlier = exchange.store.versions(subject), live = live_ones(earlier);
+  const std::vector<VersionPtr> earlier = exchange.all_versions(subject), live = live_ones(earlier);
   const bool is_import = exchange.mode_of(subject) == Mode::kImport;
   if (const VersionPtr known = candidate.find_among(live)) {
     const bool has_id = candidate.id == 0 || candidate.id == known->id;
@@ -125,7 +120,9 @@ Answer<Json> register_version(Exchange& exchange) {
     if (!has_id && !is_import)
       return refuse(kOtherId, "The schema has the id {}, not {}", known->id, candidate.id);
   }
+  REST_TRY(exchange.need(Right::kWrite, subject));
   REST_TRY(exchange.check_writable(subject));
+  if (!is_import) REST_TRY(candidate.check_valid());
   REST_TRY(check_room(exchange, earlier));
   if (!live.empty() && !is_import) candidate.inherit(*live.back()->definition);
   Version version{.subject = subject,
@@ -142,7 +139,7 @@ Answer<Json> register_version(Exchange& exchange) {
 }
 
 Answer<Json> look_up(Exchange& exchange) {
-  REST_ASSIGN(const std::string subject, exchange.subject_to_read());
+  REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
   REST_ASSIGN(const auto versions, exchange.versions(subject, exchange.flag("deleted")));
   REST_ASSIGN(const Candidate candidate, Candidate::read(exchange, subject));
   const VersionPtr found = candidate.find_among(versions);
@@ -152,13 +149,14 @@ Answer<Json> look_up(Exchange& exchange) {
 
 Answer<Json> test_compatibility(Exchange& exchange) {
   REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
-  std::vector<VersionPtr> versions = live_ones(exchange.store.versions(subject));
+  std::vector<VersionPtr> versions = live_ones(exchange.all_versions(subject));
   const bool names_version = exchange.names.size() > 1;
   if (names_version && !(versions.empty() && (exchange.names[1] == "latest" || exchange.names[1] == "-1"))) {
     REST_ASSIGN(const VersionPtr version, exchange.version(subject, exchange.names[1], false));
     versions = {version};
   }
   REST_ASSIGN(Candidate candidate, Candidate::read(exchange, subject));
+  if (!candidate.find_among(versions)) REST_TRY(candidate.check_valid());
   if (!versions.empty()) candidate.inherit(*versions.back()->definition);
   REST_ASSIGN(const auto conflicts, candidate.conflicts_with(std::move(versions)));
   Json json{{"is_compatible", conflicts.empty()}};

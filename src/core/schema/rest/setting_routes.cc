@@ -114,6 +114,7 @@ Answer<Json> put_mode(Exchange& exchange) {
   if (!mode)
     return refuse(kInvalidMode, "Invalid mode: use READWRITE, READONLY, READONLY_OVERRIDE or IMPORT");
   REST_TRY(check_own(exchange, scope));
+  if (mode == Mode::kImport) REST_TRY(exchange.need(Right::kConfigure, ""));  // an import can use up all ids
   if (mode == Mode::kImport && exchange.mode_of(scope) != Mode::kImport && !exchange.flag("force") &&
       has_live_subjects(exchange.store, scope))
     return refuse(kNotPermitted,

@@ -71,8 +71,8 @@ Record deleted_subject_record(const std::string& subject, int32_t last_version) 
           json_text(Members{{"subject", subject}, {"version", last_version}})};
 }
 
-Record highest_id_record(const std::string& scope, int32_t id, std::string_view topic_id) {
-  return {Key{Key::Kind::kHighestId, scope, (id - 1) / kIdsInRange}.text(),
+Record highest_id_record(int32_t id, std::string_view topic_id) {
+  return {Key{Key::Kind::kHighestId, "", (id - 1) / kIdsInRange}.text(),
           json_text(Members{{"id", id}, {"topicId", topic_id}})};
 }
 

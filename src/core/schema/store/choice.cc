@@ -60,7 +60,7 @@ Result<Choice> choose(const Store& store, const SchemaName& name, std::string_vi
     if (of_subject && std::ranges::count(origins, "", &Origin::link) > 0) possible.push_back(of_subject);
     return the_one(possible, name, true);
   }
-  if (of_subject) return Choice{of_subject, true};
+  if (of_subject) return in_context.size() > 1 ? the_one(in_context, name, true) : Choice{of_subject, true};
   if (!context.empty()) return the_one(in_context, name, false);
   const auto with_subject = those(all, [&](const Version& version) {
     return store.in_subject(name, qualified(context_of(version.subject), subject)) != nullptr;

@@ -16,7 +16,7 @@ using KeyKind = Key::Kind;
 
 constexpr std::string_view kKeyTypes[] = {"SCHEMA",         "CONFIG",        "MODE",
                                           "DELETE_SUBJECT", "CLEAR_SUBJECT", "NOOP"};
-// The subject of a NOOP key that has the highest id: this, the range, a slash and the context.
+// The subject of a NOOP key that has the highest id: this, and the range.
 constexpr std::string_view kHighestIdPrefix = "__highest_id/";
 constexpr size_t kDeepestEntry = 100;
 
@@ -76,10 +76,8 @@ Result<std::optional<Key>> read_key(const Element& json) {
     TRIBUTARY_ASSIGN(key.number, positive_in(json, "version"));
   }
   if (key.kind == KeyKind::kHighestId) {
-    const size_t slash = key.subject.find('/', kHighestIdPrefix.size());
-    if (!key.subject.starts_with(kHighestIdPrefix) || slash == std::string::npos) return std::nullopt;
-    const std::string range = key.subject.substr(kHighestIdPrefix.size(), slash - kHighestIdPrefix.size());
-    key = {key.kind, key.subject.substr(slash + 1), parse_number<int32_t>(range).value_or(0)};
+    if (!key.subject.starts_with(kHighestIdPrefix)) return std::nullopt;
+    key = {key.kind, "", parse_number<int32_t>(key.subject.substr(kHighestIdPrefix.size())).value_or(0)};
   }
   key.subject = qualified(kDefaultContext, key.subject);
   return key;
@@ -97,6 +95,7 @@ Status read_value(const Element& value, Entry& entry) {
       entry.config = {level_named(text_in(value, "compatibilityLevel").value_or("")),
                       member<bool>(value, "normalize"), text_in(value, "alias"),
                       text_in(value, "compatibilityGroup")};
+      if (!entry.config.level && text_in(value, "compatibilityLevel")) return foreign("its level is unknown");
       return {};
     case KeyKind::kMode:
       // Another registry knows more modes, and none of them takes new schemas.
@@ -142,8 +141,7 @@ std::string Key::text() const {
   if (kind == Kind::kSchema)
     return fmt::format(R"({{"keytype":"{}","subject":{},"version":{},"magic":1}})", type,
                        json_string(subject), number);
-  const std::string name =
-      kind == Kind::kHighestId ? fmt::format("{}{}/{}", kHighestIdPrefix, number, subject) : subject;
+  const std::string name = kind == Kind::kHighestId ? fmt::format("{}{}", kHighestIdPrefix, number) : subject;
   return fmt::format(R"({{"keytype":"{}","subject":{},"magic":0}})", type,
                      name.empty() ? "null" : json_string(name));
 }

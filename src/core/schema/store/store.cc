@@ -32,7 +32,7 @@ std::optional<Value> value_in(const std::map<std::string, Value, std::less<>>& a
 }
 
 std::string cluster_of(const Version& version) {
-  return version.link.empty() ? "this cluster" : "the source of link " + version.link;
+  return version.link.empty() ? "this cluster" : "the cluster of _schemas." + version.link;
 }
 
 }  // namespace
@@ -72,26 +72,27 @@ void Store::take(std::string_view link, Offset offset, Entry entry) {
       if (!entry.is_tombstone) clear(subject, offset);
       return;
     case Key::Kind::kHighestId:
-      if (entry.is_tombstone) return;
-      HighestId& highest = highest_ids_[{std::string(context_of(subject)), (entry.id - 1) / kIdsInRange}];
+      if (entry.is_tombstone || !link.empty()) return;
+      HighestId& highest = highest_ids_[(entry.id - 1) / kIdsInRange];
       highest = {std::max(highest.id, entry.id), std::move(entry.topic_id)};
   }
 }
 
 void Store::take_schema(std::string_view link, Offset offset, Entry entry) {
+  const Guid guid = entry.definition.guid();
   if (const auto known = versions_.find({entry.key.subject, entry.key.number}); known != versions_.end()) {
     const VersionPtr before = known->second;
-    const bool stays = !entry.is_tombstone && entry.id == before->id;
+    const bool stays =
+        !entry.is_tombstone && entry.id == before->id && (link.empty() || guid == before->guid);
     remove(before);
     if (!stays && (!entry.is_tombstone || !link.empty())) displace(before, offset);
     if (stays) offset = before->since;
   }
   if (entry.is_tombstone) return;
-  const Guid guid = entry.definition.guid();
   const auto version = std::make_shared<const Version>(
       Version{std::move(entry.key.subject), entry.key.number, entry.id, guid, entry.is_deleted,
               std::make_shared<const Definition>(std::move(entry.definition)), std::string(link), offset});
-  note_id(*version);
+  note_id(version);
   add(version);
 }
 
@@ -157,18 +158,22 @@ void Store::index(const VersionPtr& version) {
   totals_.bytes += stored_size(*version);
 }
 
-void Store::note_id(const Version& version) {
-  const std::string_view context = context_of(version.subject);
-  int32_t& highest = highest_ids_[{std::string(context), (version.id - 1) / kIdsInRange}].id;
-  highest = std::max(highest, version.id);
+void Store::note_id(const VersionPtr& version) {
+  int32_t& highest = highest_ids_[(version->id - 1) / kIdsInRange].id;
+  highest = std::max(highest, version->id);
+  if (links_.empty()) return;
   const auto is_main_context = [](const Version& one) {
     return linked_subject(one.link, split_subject(one.subject).name) == one.subject;
   };
-  if (links_.empty() || !totals_.overlap.empty() || !is_main_context(version)) return;
-  for (const VersionPtr& other : first_in_each_context(version.id)) {
-    if (other->guid != version.guid && is_main_context(*other))
+  for (const VersionPtr& other : first_in_each_context(version->id)) {
+    if (other->guid == version->guid) continue;
+    const bool is_rival =
+        !version->link.empty() && context_of(other->subject) == context_of(version->subject);
+    if (is_rival && rivals_.count(version->id) == 0)
+      rivals_.insert({{version->id, other}, {version->id, version}});
+    if (totals_.overlap.empty() && (is_rival || (is_main_context(*version) && is_main_context(*other))))
       totals_.overlap = fmt::format("{} and {} have given the id {} to different schemas", cluster_of(*other),
-                                    cluster_of(version), version.id);
+                                    is_rival ? "its successor" : cluster_of(*version), version->id);
   }
 }
 
@@ -226,7 +231,9 @@ std::vector<VersionPtr> Store::first_in_each_context(const SchemaName& name) con
 
 std::vector<VersionPtr> Store::in_each_context(const SchemaName& name) const {
   const Lock lock(mutex_);
-  return first_in_each_context(name);
+  std::vector<VersionPtr> found = first_in_each_context(name);
+  for (auto [rival, end] = rivals_.equal_range(name); rival != end; ++rival) found.push_back(rival->second);
+  return found;
 }
 
 std::vector<VersionPtr> Store::in_context(const SchemaName& name, std::string_view context,
@@ -278,9 +285,9 @@ std::optional<Mode> Store::mode(std::string_view scope) const {
   return value_in(modes_, scope);
 }
 
-Store::HighestId Store::highest_id(std::string_view context, int32_t range) const {
+Store::HighestId Store::highest_id(int32_t range) const {
   const Lock lock(mutex_);
-  const auto found = highest_ids_.find({std::string(context), range});
+  const auto found = highest_ids_.find(range);
   return found == highest_ids_.end() ? HighestId{} : found->second;
 }
 

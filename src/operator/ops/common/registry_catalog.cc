@@ -2,6 +2,7 @@
 
 #include "common/registry_calls.h"
 #include "tributary/http/uri.h"
+#include "tributary/schema/stored.h"
 
 namespace tributary::ops {
 namespace {
@@ -66,7 +67,7 @@ Result<schema::SchemaPtr> RegistryCatalog::load(const std::string& target, std::
                      load(version_path(other, reference.version) + "?deleted=true", other, depth + 1));
     imports.push_back({reference.name, std::move(imported)});
   }
-  auto parsed = schema::parse(found.type, found.text, std::move(imports));
+  auto parsed = schema::parse_stored(found.type, found.text, std::move(imports));
   if (!parsed) return fail(Errc::kInvalidArgument, "the schema cannot be read: " + parsed.error().message);
   bytes_ += found.text.size();
   return schemas_[target] = std::move(*parsed);

@@ -7,6 +7,7 @@
 #include "tributary/base/name_patterns.h"
 #include "tributary/link/hold.h"
 #include "tributary/ops/described.h"
+#include "tributary/ops/link_schemas.h"
 
 namespace tributary::ops {
 namespace {
@@ -98,7 +99,9 @@ std::vector<std::string> missing_copies(const link::LinkDefinition& described, c
     const auto patterns = NamePatterns::compile(flow.topics, flow.exclude);
     for (const auto& [topic, partitions] : topics) {
       const std::string into = link::destination_of(described, flow, topic);
-      if (!patterns->match(topic) || is_way_back(topic, into, source, target)) continue;
+      if (!patterns->match(topic) || is_way_back(topic, into, source, target) ||
+          spares_schemas(running, flow, topic, into))
+        continue;
       std::string fault = check.fault(flow, topic, partitions, into);
       if (!fault.empty()) faults.push_back(std::move(fault));
     }

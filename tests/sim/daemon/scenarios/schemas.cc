@@ -72,6 +72,7 @@ void topic_is_protected_and_may_have_foreign_records(Site& site) {
   const int id = register_schema(site, 1, "s", 7);
   says(site.attempt("topic delete _schemas"), 1, {"cannot be decoded"});
   says(site.attempt("config set --topic _schemas cleanup.policy=delete"), 1, {"holds the schemas"});
+  says(site.attempt("config set --topic _schemas schema.validation.value=subject"), 1, {"holds the schemas"});
   site.produce_with_keys("_schemas", {"no", "schema"});
   EXPECT(register_schema(site, 2, "s", 8) == id + 1);
   EXPECT(site.metric(2, "tributary_schema_skipped_records") == 2);
@@ -136,6 +137,32 @@ void regions_register_while_cut_off(Site& site) {
   EXPECT(call_registry(site, 4, "GET", "/contexts") == Json({".", ".eu", ".us"}));
   EXPECT(says(platform.run("status", "--strict"), 0));
   EXPECT(says(platform.run("verify", "--deep"), 0));
+}
+
+// The centre has no registry, and so no copy of the schemas.
+void filter_asks_the_source(Site& site) {
+  Platform platform(site);
+  platform.cluster("eu")["schema_ids"] = 1;
+  platform.link()["flows"][0]["filter"] = R"(json("/event") == "win")";
+  platform.begin();
+  const int id = register_schema(site, 1, "bids-value", 1);
+  for (const std::string& value :
+       {value_with_schema(id, "loss"), value_with_schema(7, "win"), value_with_schema(id, "win")})
+    EXPECT(produce_value(site, 1, "bids", value) == ErrorCode::kNone);
+  EVENTUALLY(schema_ids_in(platform.at("central"), "bids") == Ids{id});
+  EXPECT(says(platform.run("verify", "--deep"), 0));
+}
+
+void pattern_for_all_topics_spares_the_own_schemas(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1] = {{"name", "all"}, {"topics", ".*"}, {"exclude", "bids"}};
+  begin(platform);
+  const int id = register_schema(site, 1, "orders-value", 1);
+  EVENTUALLY(number_of_schema(site, 4, id) == 1);
+  os::sleep(2 * kSecond);
+  EXPECT(register_schema(site, 4, "own-value", 2) > 0);
+  EXPECT(says(platform.run("status", "--strict"), 0));
+  EXPECT(says(platform.run("verify"), 0));
 }
 
 void described_schemas_are_applied(Site& site) {
@@ -209,6 +236,8 @@ const Subject kSubject("schemas",
                         SCENARIO(topic_is_protected_and_may_have_foreign_records),
                         SCENARIO(known_ids_are_served_without_the_topic), SCENARIO(topic_demands_a_schema),
                         SCENARIO(no_registry_no_demand), SCENARIO(regions_register_while_cut_off),
+                        SCENARIO(filter_asks_the_source),
+                        SCENARIO(pattern_for_all_topics_spares_the_own_schemas),
                         SCENARIO(described_schemas_are_applied), SCENARIO(records_wait_for_their_schema),
                         SCENARIO(recovered_region_gives_no_id_twice)});
 

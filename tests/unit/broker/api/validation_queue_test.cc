@@ -33,10 +33,10 @@ TEST(ValidationQueueOrder, ResultsWaitOnlyForEarlierOnesOfTheirPartition) {
   const ValidationQueue::Key one{{}, 1}, other{{}, 2};
   auto first = make_batch(), second = make_batch(), third = make_batch();
   constexpr TimestampMs kNow = 1'700'000'000'000;
-  queue.add(one, first, {}, kNow, note("first"));
-  queue.add(one, second, {}, kNow, note("second"));
+  queue.add(one, first, {}, nullptr, kNow, note("first"));
+  queue.add(one, second, {}, nullptr, kNow, note("second"));
   queue.add_refused(one, {ErrorCode::kNotLeaderOrFollower, {}, {}}, note("last"));
-  queue.add(other, third, {}, kNow, note("other"));
+  queue.add(other, third, {}, nullptr, kNow, note("other"));
   pool.join();
   ASSERT_EQ(finished.size(), 3u);
   finished[1]();
