@@ -11,6 +11,7 @@ const OF_OVERVIEW = [
   "v1/archive",
   "v1/cluster",
   "v1/topics?limit=1",
+  "v1/groups?sort=lag_seconds&descending=true&limit=5&activity=true",
 ];
 
 const paths = currentRoute().path.length === 0 ? [...OF_SIDEBAR, ...OF_OVERVIEW] : OF_SIDEBAR;
