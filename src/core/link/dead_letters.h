@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "tributary/link/position.h"
+#include "tributary/schema/catalog.h"
 
 namespace tributary::link {
 
@@ -11,6 +12,9 @@ struct DeadLetter {
   wire::RecordView record;
   std::string why;
 };
+
+// Says why a filter could not read the fields of the record's value. `catalog` may be null.
+std::string why_unparsable(const wire::RecordView& record, std::string_view topic, schema::Catalog* catalog);
 
 // Returns batches for a produce request. Each has a moderate size, unless a single record is larger. The
 // records are unchanged, with headers that say where they were and why they are here. These have Kafka

@@ -449,7 +449,7 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
 std::vector<DeadLetter> GatherSource::unusable(const wire::BatchView& batch) const {
   std::vector<DeadLetter> letters;
   for (const wire::RecordView& record : home_.selector.dead_letters())
-    letters.push_back({record, "the value is not valid JSON"});
+    letters.push_back({record, why_unparsable(record, key_.topic, known_.catalog)});
   for (const wire::RecordView& record : home_.selector.kept()) {
     if (auto why = home_.stage.objection(batch, record, flow_->timestamps))
       letters.push_back({record, std::move(*why)});

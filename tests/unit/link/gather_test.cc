@@ -1,5 +1,6 @@
 #include "gather_support.h"
 #include "tributary/wire/batch_rewrite.h"
+#include "unit/schema/listed_catalog.h"
 
 namespace tributary::link {
 namespace {
@@ -468,6 +469,32 @@ TEST_F(GatherTest, DeadLetterThatFailsAgain_TellsOfTheLastFailure) {
   ASSERT_EQ(told.size(), 5u);
   EXPECT_EQ(told[0].key, "own");
   EXPECT_EQ(as_text(*told[1].value), "bids");
+}
+
+TEST_F(GatherTest, DeadLetterWithASchemaId_TellsWhatIsWrongWithIt) {
+  schema::ListedCatalog catalog;
+  catalog.add(1, schema::Type::kAvro,
+              R"({"type":"record","name":"Bid","fields":[{"name":"price","type":"int"}]})");
+  wire::BatchBuilder builder({});
+  for (const std::string& value :
+       {std::string("?"), std::string("\0\0\0\0\7x", 6), std::string("\0\0\0\0\1", 5)})
+    builder.append(kNow, as_bytes("k"), as_bytes(value));
+  Source source;
+  source.append(builder.build());
+  FlowDefinition flow = capitals();
+  flow.unparsable = Unparsable::kDeadLetter;
+  GatherSource& target = add("bids", flow);
+  target.know({.start = flow.start, .rewind = {}, .origins = {}, .catalog = &catalog});
+  catch_up(source, target);
+  std::vector<std::string> reasons;
+  wire::RecordIterator records(wire::BatchView::parse(letters_.at(0))->payload(), 3);
+  while (const auto record = records.next())
+    reasons.emplace_back(as_text(*wire::decode_headers(*record)->back().value));
+  EXPECT_THAT(
+      reasons,
+      ElementsAre("the value is not valid JSON",
+                  "the value names schema 7, which is unknown: there is no schema 7",
+                  "the value names schema 1, which does not decode it: /price: the data ends too early"));
 }
 
 class GatherLoopTest : public GatherTest {
