@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "json_form.h"
 #include "tributary/formats/avro_encoding.h"
 #include "tributary/formats/logical_values.h"
 
@@ -47,14 +48,14 @@ class JsonWalk {
       case Kind::kLong:
         return put_integer(json, INT64_MIN, INT64_MAX);
       case Kind::kFloat:
-        return put_number<float>(json);
+        return put_number<float>(json, json_form_of(type));
       case Kind::kDouble:
-        return put_number<double>(json);
+        return put_number<double>(json, json_form_of(type));
       case Kind::kBytes:
       case Kind::kFixed:
         return put_latin1(type, json);
       case Kind::kString:
-        return put_string(json);
+        return put_text(json, json_form_of(type));
       case Kind::kRecord:
         return put_record(type, json);
       case Kind::kEnum:
@@ -141,16 +142,33 @@ class JsonWalk {
     return true;
   }
 
+  static std::optional<double> number_named(const element& json) {
+    std::string_view name;
+    if (json.get(name) != simdjson::SUCCESS) return std::nullopt;
+    if (name == "NaN") return std::numeric_limits<double>::quiet_NaN();
+    if (name == "Infinity") return std::numeric_limits<double>::infinity();
+    if (name == "-Infinity") return -std::numeric_limits<double>::infinity();
+    return std::nullopt;
+  }
+
   template <typename Number>
-  bool put_number(const element& json) {
+  bool put_number(const element& json, JsonForm form) {
     static_assert(std::endian::native == std::endian::little,
                   "Avro has these numbers in little-endian order");
-    double value = 0;
-    if (json.get(value) != simdjson::SUCCESS) return false;
+    const std::optional<double> named = form == JsonForm::kIeee ? number_named(json) : std::nullopt;
+    double value = named.value_or(0);
+    if (!named && json.get(value) != simdjson::SUCCESS) return false;
     const auto number = static_cast<Number>(value);
     const auto bytes = std::bit_cast<std::array<uint8_t, sizeof(Number)>>(number);
     out_.insert(out_.end(), bytes.begin(), bytes.end());
-    return std::isfinite(number);
+    return named.has_value() || std::isfinite(number);
+  }
+
+  bool put_text(const element& json, JsonForm form) {
+    if (form == JsonForm::kUsual || (form == JsonForm::kSymbol && json.is_string())) return put_string(json);
+    const std::string text = simdjson::minify(json);
+    put_bytes(out_, as_bytes(text));
+    return true;
   }
 
   bool put_string(const element& json) {

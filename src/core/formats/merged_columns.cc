@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <set>
 
 #include "logical_types.h"
@@ -160,6 +161,26 @@ class ColumnMerge {
   size_t parts_ = 0, depth_ = 0;
 };
 
+// Makes an Avro name of UTF-8. Characters beyond ASCII keep their numbers, or most words of other scripts
+// would get the same name.
+std::string cleaned_name(std::string_view name) {
+  std::string clean = name.empty() || (name[0] >= '0' && name[0] <= '9') ? "_" : "";
+  for (size_t i = 0; i < name.size();) {
+    const char c = name[i++];
+    const int size = std::countl_one(static_cast<uint8_t>(c));
+    if (size == 0) {
+      const bool is_kept = (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
+      clean += is_kept ? c : '_';
+      continue;
+    }
+    uint32_t code = static_cast<uint8_t>(c) & (0x7fU >> size);
+    for (int taken = 1; taken < size && i < name.size(); ++taken)
+      code = code << 6 | (static_cast<uint8_t>(name[i++]) & 0x3fU);
+    clean += fmt::format("_u{:04x}", code);
+  }
+  return clean;
+}
+
 // Writes the Avro schema. Its names are without namespaces, and have a number if they would repeat.
 class ColumnPrinter {
  public:
@@ -199,9 +220,16 @@ class ColumnPrinter {
 
   std::string print_fields(const MergedGraph::Column& record, size_t depth) {
     std::string text;
+    std::set<std::string> given;
+    int repeats = 1;
     for (const size_t index : record.slots) {
       const MergedGraph::Slot& slot = graph_.slots[index];
-      text += fmt::format(R"({}{{"name":"{}","type":{}{}}})", text.empty() ? "" : ",", slot.name,
+      // A field whose name needs no cleaning keeps it.
+      const std::string clean = cleaned_name(slot.name);
+      std::string name = clean;
+      while (name != slot.name && (record.places.contains(name) || !given.insert(name).second))
+        name = fmt::format("{}_{}", clean, ++repeats);
+      text += fmt::format(R"({}{{"name":"{}","type":{}{}}})", text.empty() ? "" : ",", name,
                           print(slot, depth), slot.is_nullable ? R"(,"default":null)" : "");
     }
     return text;

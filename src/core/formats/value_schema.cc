@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "json_form.h"
 #include "logical_types.h"
 #include "tributary/base/text_input.h"
 #include "tributary/formats/avro_encoding.h"
@@ -35,9 +36,13 @@ std::string text_of(const Json& json, const char* attribute) {
   return json.contains(attribute) ? text_of(json[attribute]) : "";
 }
 
-Status check_name(const std::string& name, std::set<std::string>& known) {
+// A schema file goes into the heads of files as it is. The columns of a registered schema get there only
+// through MergedColumns, which cleans the names of fields and drops namespaces.
+enum class SchemaOrigin : uint8_t { kFile, kProgram };
+
+Status check_name(const std::string& name, std::set<std::string>& known, bool may_be_any = false) {
   static const re2::RE2 kName(R"([A-Za-z_]\w*)");
-  if (!re2::RE2::FullMatch(name, kName))
+  if (!may_be_any && !re2::RE2::FullMatch(name, kName))
     return refuse(fmt::format("'{}' cannot be a name: only letters, digits and _ can be in it", name));
   if (!known.insert(name).second) return refuse(fmt::format("the name '{}' is used twice", name));
   return {};
@@ -64,8 +69,8 @@ void drop_malformed_attributes(Json& json) {
 // the JSON where only some of them accept it.
 class SchemaReader {
  public:
-  SchemaReader(ValueSchema& schema, std::span<const std::string_view> taken)
-      : schema_(schema), taken_(taken) {}
+  SchemaReader(ValueSchema& schema, SchemaOrigin origin)
+      : schema_(schema), is_file_(origin == SchemaOrigin::kFile) {}
 
   Result<Use> read_use(Json& json) {
     if (json.is_array()) return read_union(json);
@@ -82,6 +87,7 @@ class SchemaReader {
     ValueSchema::Type type;
     if (const auto primitive = primitive_of(name)) {
       type.kind = *primitive;
+      if (!is_file_) set_json_form(text_of(json, "jsonForm"), type);
     } else if (json.is_object() && (name == "array" || name == "map")) {
       type.kind = name == "map" ? Kind::kMap : Kind::kArray;
       TRIBUTARY_ASSIGN(type.items, read_part(json, name == "map" ? "values" : "items"));
@@ -129,15 +135,16 @@ class SchemaReader {
   // symbols, which no default fits.
   Result<uint32_t> read_named(Json& json, const std::string& kind) {
     static const re2::RE2 kFullName(R"((?:[A-Za-z_]\w*\.)*([A-Za-z_]\w*))");
+    static const re2::RE2 kInAnySpace(R"((?:.*\.)?([A-Za-z_]\w*))");
     drop_malformed_attributes(json);
     const std::string outer_space = space_;
     if (json.contains("namespace")) space_ = text_of(json, "namespace");
     const std::string name = full_name(text_of(json, "name"));
     std::string last_part;
-    if (!re2::RE2::FullMatch(name, kFullName, &last_part) || primitive_of(last_part))
+    if (!re2::RE2::FullMatch(name, is_file_ ? kFullName : kInAnySpace, &last_part) || primitive_of(last_part))
       return refuse(fmt::format("'{}' cannot be the name of a type", name));
     const uint32_t index = add({});
-    if (std::ranges::count(taken_, name) > 0 || !names_.emplace(name, index).second)
+    if ((is_file_ && std::ranges::count(kRowTypes, name) > 0) || !names_.emplace(name, index).second)
       return refuse(fmt::format("the name '{}' is used twice", name));
     space_ = name.substr(0, name.size() - std::min(name.size(), last_part.size() + 1));
     TRIBUTARY_ASSIGN(ValueSchema::Type type, kind == "record"
@@ -156,7 +163,7 @@ class SchemaReader {
     std::set<std::string> names;
     for (Json& field : json["fields"]) {
       const std::string name = text_of(field, "name");
-      TRIBUTARY_TRY(check_name(name, names));
+      TRIBUTARY_TRY(check_name(name, names, !is_file_));
       auto read = read_field(field, name);
       if (!read) return refuse(fmt::format("field '{}': {}", name, read.error().message));
       record.fields.push_back(std::move(*read));
@@ -210,7 +217,7 @@ class SchemaReader {
   }
 
   ValueSchema& schema_;
-  const std::span<const std::string_view> taken_;  // names that are defined elsewhere
+  const bool is_file_;
   std::map<std::string, uint32_t> names_;
   std::string space_;  // the namespace of names without one
   JsonEncoder encoder_;
@@ -223,14 +230,14 @@ bool is_too_deep(std::string_view text, size_t deepest) {
          parser.parse(text.data(), text.size()).error() == simdjson::DEPTH_ERROR;
 }
 
-Result<ValueSchema> read_schema(std::string_view text, std::span<const std::string_view> taken,
-                                size_t deepest) {
+Result<ValueSchema> read_schema(std::string_view text, SchemaOrigin origin) {
+  const size_t deepest = origin == SchemaOrigin::kFile ? kDeepestSchema : 2 * kDeepestSchema;
   if (is_too_deep(text, deepest))
     return refuse(fmt::format("the Avro schema has more than {} levels", deepest));
   auto json = parse_json<Json>(text);
   if (!json) return refuse("the Avro schema is " + json.error().message);
   ValueSchema schema;
-  const auto root = SchemaReader(schema, taken).read_use(*json);
+  const auto root = SchemaReader(schema, origin).read_use(*json);
   if (!root) return refuse("the Avro schema cannot be used: " + root.error().message);
   if (root->null_at >= 0 || schema.types[root->type].kind != Kind::kRecord)
     return refuse("the Avro schema is not one of a record");
@@ -243,12 +250,12 @@ Result<ValueSchema> read_schema(std::string_view text, std::span<const std::stri
 
 Result<ValueSchema> ValueSchema::read(std::string_view bytes) {
   TRIBUTARY_ASSIGN(const std::string text, decode_text(as_bytes(bytes)));
-  if (simdjson::validate_utf8(text)) return read_schema(text, kRowTypes, kDeepestSchema);
-  return read_schema(as_text(latin1_to_utf8(as_bytes(text))), kRowTypes, kDeepestSchema);
+  if (simdjson::validate_utf8(text)) return read_schema(text, SchemaOrigin::kFile);
+  return read_schema(as_text(latin1_to_utf8(as_bytes(text))), SchemaOrigin::kFile);
 }
 
 Result<ValueSchema> ValueSchema::read_rows(std::string_view text) {
-  return read_schema(text, {}, 2 * kDeepestSchema);
+  return read_schema(text, SchemaOrigin::kProgram);
 }
 
 }  // namespace tributary::formats

@@ -87,6 +87,51 @@ TEST_F(HourlyColumns, ProtobufAndJsonSchemaGiveColumnsToo) {
               testing::ElementsAre("{'n':1,'s':null}", "{'n':null,'s':'x'}", "{'n':3,'s':null}"));
 }
 
+TEST_F(HourlyColumns, NamesAreCleanedAndStayApart) {
+  catalog_.add(
+      1, schema::Type::kJson,
+      in_json("{'properties':{'1':{'type':'integer'},'@t':{'type':'integer'},'a-b':{'type':'integer'},"
+              "'a.b':{'type':'integer'},'a_b':{'type':'integer'},'größe':{'type':'integer'}}}"));
+  EXPECT_THAT(written({value(1, "{'1':1,'@t':2,'a-b':3,'a.b':4,'a_b':5,'größe':6}")}),
+              testing::ElementsAre("{'_1':1,'_t':2,'a_b_2':3,'a_b_3':4,'a_b':5,'gr_u00f6_u00dfe':6}"));
+}
+
+TEST_F(HourlyColumns, PropertiesWithoutAShapeAreJsonText) {
+  catalog_.add(
+      1, schema::Type::kJson,
+      in_json("{'type':'object','properties':{'any':{},'free':{'type':'object'},'n':{'type':'integer'},"
+              "'self':{'$ref':'#'},'tuple':{'type':'array','items':[{'type':'integer'}]}}}"));
+  EXPECT_THAT(
+      written({value(1, "{'any':'x','free':{'a':[1]},'n':1,'self':{'n':2},'tuple':[1,true]}"),
+               value(1, "{'any':null}")}),
+      testing::ElementsAre(R"({'any':''x'','free':'{'a':[1]}','n':1,'self':'{'n':2}','tuple':'[1,true]'})",
+                           "{'any':null,'free':null,'n':null,'self':null,'tuple':null}"));
+}
+
+TEST_F(HourlyColumns, MessagesWithoutAShapeAreJsonText) {
+  catalog_.add(1, schema::Type::kProtobuf, R"(syntax = "proto3";
+      import "google/protobuf/any.proto"; import "google/protobuf/struct.proto";
+      message A { int32 n = 1; google.protobuf.Struct s = 2; google.protobuf.Value v = 3;
+                  google.protobuf.Any any = 4; Empty e = 5; repeated A more = 6; }
+      message Empty {})");
+  EXPECT_THAT(
+      written({value(1, "{'n':1,'s':{'a':true},'v':2,'any':{'@type':'t/Empty'},'e':{},'more':[{'n':2}]}"),
+               value(1, "{}")}),
+      testing::ElementsAre(R"({'n':1,'s':'{'a':true}','v':'2','any':'{'@type':'t/Empty'}','e':'{}',)"
+                           R"('more':['{'n':2,'more':[]}']})",
+                           "{'n':0,'s':null,'v':null,'any':null,'e':null,'more':[]}"));
+}
+
+TEST_F(HourlyColumns, ProtobufMayHaveUnknownEnumNumbersAndInfinity) {
+  catalog_.add(1, schema::Type::kProtobuf,
+               R"(syntax = "proto3"; message A { E e = 1; float f = 2; } enum E { ZERO = 0; })");
+  const auto rows = written({value(1, "{}"), value(1, "{}") + "\x08\x07", value(1, "{'f':'-Infinity'}")});
+  EXPECT_THAT(rows,
+              testing::ElementsAre(testing::StartsWith("{'e':'ZERO',"), testing::StartsWith("{'e':'7',"),
+                                   testing::StartsWith("{'e':'ZERO',")));
+  EXPECT_EQ(made_.unparsed, 0);
+}
+
 TEST_F(HourlyColumns, WhatDoesNotFitIsUnparsed) {
   const auto fields = [](const std::string& unit) {
     return "{'name':'t','type':{'type':'long','logicalType':'timestamp-" + unit +

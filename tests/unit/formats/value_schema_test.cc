@@ -223,6 +223,11 @@ TEST(ValueSchema, Names_AreFoundInTheirNamespace) {
               testing::HasSubstr("field 'f': the type 'E' is not one of Avro's"));
 }
 
+TEST(ValueSchema, SchemaFile_CannotAskForJsonText) {
+  EXPECT_EQ(encoded(field_of(R"({"type": "string", "jsonForm": "text"})"), R"({"f": 1})"), "-");
+  EXPECT_EQ(encoded(field_of(R"({"type": "float", "jsonForm": "ieee"})"), R"({"f": "NaN"})"), "-");
+}
+
 TEST(ValueSchema, WhatCannotBeUsed_IsNamed) {
   const std::pair<std::string, const char*> cases[] = {
       {"{\n,", "invalid JSON: line 2"},

@@ -162,14 +162,14 @@ TEST(JsonSchema, HasColumnsThatTakeItsDocuments) {
       "o'}]},'m':{'type':'object','additionalProperties':{'type':'number'}}},"
       "'$defs':{'o':{'type':'object','properties':{'l':{'type':'array','items':{'type':['boolean','string']}}"
       "}}}}");
-  const auto columns = formats::ValueSchema::read(schema->columns({}).value());
+  const auto columns = formats::ValueSchema::read_rows(schema->columns({}).value());
   ASSERT_TRUE(columns) << columns.error().message;
   std::vector<uint8_t> row;
   for (const char* document : {"{'id':1}", "{'id':1,'e':'a','o':{'l':[true,'x']},'m':{'a':1}}"})
     EXPECT_TRUE(formats::JsonEncoder().encode(as_bytes(json(document)), *columns, row)) << document;
   for (const char* shapeless :
-       {"{'type':'string'}", "{'properties':{'a':{}}}", "{'properties':{'a-b':{'type':'null'}}}",
-        "{'type':'object','properties':{'a':{'$ref':'#'}}}"})
+       {"{'type':'string'}", "{'type':'object'}", "{'additionalProperties':{'type':'string'}}",
+        "{'oneOf':[{'properties':{'a':{}}},{'properties':{'b':{}}}]}"})
     EXPECT_EQ(parsed(shapeless)->columns({}).error().code, Errc::kUnsupported) << shapeless;
 }
 

@@ -258,9 +258,9 @@ TEST(Protobuf, HasColumnsThatTakeItsJson) {
       "import 'google/protobuf/timestamp.proto'; import 'google/protobuf/wrappers.proto'; message A { uint64 "
       "u = 1;"
       "B x = 2; repeated B y = 3; map<int32, bytes> m = 4; google.protobuf.Timestamp t = 5;"
-      "google.protobuf.Int32Value w = 6; } message B { float f = 1; } message R { R r = 1; }");
+      "google.protobuf.Int32Value w = 6; } message B { float f = 1; } message E {}");
   const std::vector<uint8_t> first = {0}, third = {2, 4};
-  const auto columns = formats::ValueSchema::read(schema->columns(first).value());
+  const auto columns = formats::ValueSchema::read_rows(schema->columns(first).value());
   ASSERT_TRUE(columns) << columns.error().message;
   for (const char* json : {"{}", R"({"u":18446744073709551615,"x":{},"y":[{"f":1}],"m":{"1":"AA=="},)"
                                  R"("t":"2024-05-01T10:00:00.123456789Z","w":0})"}) {
@@ -269,7 +269,7 @@ TEST(Protobuf, HasColumnsThatTakeItsJson) {
         formats::JsonEncoder().encode(as_bytes(decoded(schema, encoded(schema, json))), *columns, row))
         << json;
   }
-  EXPECT_EQ(schema->columns(third).error().message, "R cannot become columns: it contains itself");
+  EXPECT_EQ(schema->columns(third).error().message, "E cannot become columns: it has no fields");
 }
 
 }  // namespace

@@ -4,7 +4,9 @@
 namespace tributary::schema::protobuf {
 namespace {
 
+// A part that has no fixed shape, or is beyond these limits, is one column with its JSON text.
 constexpr size_t kMostColumns = 2000, kDeepestColumn = 32;
+constexpr std::string_view kJsonTextColumn = R"({"type":"string","jsonForm":"text"})";  // formats/json_form.h
 
 std::string_view scalar_column(const Field& field) {
   switch (field.cpp_type()) {
@@ -16,9 +18,11 @@ std::string_view scalar_column(const Field& field) {
     case Field::CPPTYPE_UINT64:
       return R"({"type":"bytes","logicalType":"decimal","precision":20,"scale":0})";
     case Field::CPPTYPE_FLOAT:
-      return R"("float")";
+      return R"({"type":"float","jsonForm":"ieee"})";
     case Field::CPPTYPE_DOUBLE:
-      return R"("double")";
+      return R"({"type":"double","jsonForm":"ieee"})";
+    case Field::CPPTYPE_ENUM:  // a record may have a number that the schema lacks
+      return R"({"type":"string","jsonForm":"symbol"})";
     case Field::CPPTYPE_BOOL:
       return R"("boolean")";
     default:
@@ -28,42 +32,40 @@ std::string_view scalar_column(const Field& field) {
 
 class ColumnWriter {
  public:
-  Result<std::string> record_of(const Message& type) {
-    if (std::ranges::count(open_, &type) > 0) return none(type, "it contains itself");
+  std::string record_of(const Message& type) {
     columns_ += type.field_count();
-    if (open_.size() == kDeepestColumn || columns_ > kMostColumns)
-      return none(type, fmt::format("the limits are {} columns and {} levels", kMostColumns, kDeepestColumn));
     open_.push_back(&type);
     // A message may be used in many places, but Avro defines each name once.
     std::string record =
         fmt::format(R"({{"type":"record","name":"{}_{}","fields":[)", type.name(), ++records_);
     for (int i = 0; i < type.field_count(); ++i) {
       const Field& field = *type.field(i);
-      TRIBUTARY_ASSIGN(const std::string column, column_of(field));
-      record += fmt::format(R"({}{{"name":"{}","type":{}}})", i > 0 ? "," : "", field.name(), column);
+      record +=
+          fmt::format(R"({}{{"name":"{}","type":{}}})", i > 0 ? "," : "", field.name(), column_of(field));
     }
     open_.pop_back();
     return record + "]}";
   }
 
  private:
-  static tl::unexpected<Error> none(const Message& type, std::string_view why) {
-    return fail(Errc::kUnsupported, fmt::format("{} cannot become columns: {}", type.full_name(), why));
+  bool can_be_record(const Message& type) const {
+    return type.field_count() > 0 && std::ranges::count(open_, &type) == 0 && open_.size() < kDeepestColumn &&
+           columns_ + type.field_count() <= kMostColumns;
   }
 
-  Result<std::string> column_of(const Field& field) {
-    TRIBUTARY_ASSIGN(std::string one, value_of(field.is_map() ? *field.message_type()->field(1) : field));
+  std::string column_of(const Field& field) {
+    std::string one = value_of(field.is_map() ? *field.message_type()->field(1) : field);
     if (field.is_map()) return fmt::format(R"({{"type":"map","values":{}}})", one);
     if (field.is_repeated()) return fmt::format(R"({{"type":"array","items":{}}})", one);
     return field.has_presence() ? fmt::format(R"(["null",{}])", one) : one;
   }
 
-  Result<std::string> value_of(const Field& field) {
+  std::string value_of(const Field& field) {
     const Message* type = field.message_type();
     if (type == nullptr) return std::string(scalar_column(field));
     switch (well_known(*type)) {
       case Message::WELLKNOWNTYPE_UNSPECIFIED:
-        return record_of(*type);
+        return can_be_record(*type) ? record_of(*type) : std::string(kJsonTextColumn);
       case Message::WELLKNOWNTYPE_TIMESTAMP:
         return R"({"type":"long","logicalType":"timestamp-micros"})";
       case Message::WELLKNOWNTYPE_DURATION:
@@ -73,7 +75,7 @@ class ColumnWriter {
       case Message::WELLKNOWNTYPE_VALUE:
       case Message::WELLKNOWNTYPE_LISTVALUE:
       case Message::WELLKNOWNTYPE_STRUCT:
-        return none(*field.containing_type(), fmt::format("'{}' may hold values of any type", field.name()));
+        return std::string(kJsonTextColumn);
       default:
         return std::string(scalar_column(*type->field(0)));
     }
@@ -85,6 +87,11 @@ class ColumnWriter {
 
 }  // namespace
 
-Result<std::string> columns_of(const Message& type) { return ColumnWriter().record_of(type); }
+Result<std::string> columns_of(const Message& type) {
+  if (type.field_count() == 0)
+    return fail(Errc::kUnsupported,
+                fmt::format("{} cannot become columns: it has no fields", type.full_name()));
+  return ColumnWriter().record_of(type);
+}
 
 }  // namespace tributary::schema::protobuf
