@@ -30,7 +30,7 @@ class RegistryInMemory {
     const Outcome outcome = answer(request, rights, site, *store, topic_id, cache_);
     EXPECT_EQ(outcome.records.empty(), outcome.change.empty());
     for (const Record& record : outcome.records) EXPECT_TRUE(append(record));
-    const Json reply = read_json(outcome.reply.body);
+    Json reply = read_json(outcome.reply.body);
     if (outcome.reply.status == 200) return reply;
     message = reply["message"];
     return reply["error_code"];

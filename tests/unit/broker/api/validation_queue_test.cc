@@ -25,7 +25,7 @@ TEST(ValidationQueueOrder, ResultsWaitOnlyForEarlierOnesOfTheirPartition) {
   std::vector<net::Work> finished;
   ValidationQueue queue(pool, [&](net::Work work) { finished.push_back(std::move(work)); });
   std::vector<std::string> order;
-  const auto note = [&](std::string name) {
+  const auto note = [&](const std::string& name) {
     return [&order, name](const storage::Validation& result) {
       order.push_back(result ? name : name + " refused");
     };
