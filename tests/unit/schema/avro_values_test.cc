@@ -68,7 +68,7 @@ TEST(AvroValues, JsonThatDoesNotFitIsRefusedWithItsPlace) {
 TEST(AvroValues, UnionsWithinUnionsDoNotTakeExponentialTime) {
   const std::string next = "{'name':'n','type':['A','B']}";
   std::string json = "1";
-  for (int i = 0; i < 100; ++i) json = "{'n':" + json + "}";
+  for (int i = 0; i < 100; ++i) json.insert(0, "{'n':").append("}");
   EXPECT_THAT(round_trip("[" + record_of("A", next) + "," + record_of("B", next) + "]", json),
               HasSubstr("too many steps"));
 }
