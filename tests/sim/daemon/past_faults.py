@@ -164,8 +164,8 @@ PAST_FAULTS = [
        + "      return found;\n"
        + "    }(), firsts"),
       ("src/operator/ops/records/search.cc",
-       "known, cursor_.times);",
-       "known, ON ? link::TimeSpan{} : cursor_.times);"),
+       "known, cursor_.times, &catalog);",
+       "known, ON ? link::TimeSpan{} : cursor_.times, &catalog);"),
       ("src/operator/cli/records/consume.cc",
        "const std::optional<Offset> until = resolve_end(range.until, entry.span);",
        "std::optional<Offset> until = resolve_end(range.until, entry.span);\n"

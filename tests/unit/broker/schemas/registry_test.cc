@@ -110,9 +110,10 @@ TEST_P(RegistryTest, Rules_OfTheSubjectOrItsTopicDecide) {
   EXPECT_EQ(status({"GET", "/schemas/ids/1"}), 403);
   allow("t", kRead);
   EXPECT_TRUE(eventually([&] { return status({"GET", "/schemas/ids/1"}) == 200; }));
-  EXPECT_EQ(status(registration("t-value", 1)), 403);
+  EXPECT_EQ(status(registration("t-value", 1)), 200);  // it has that one
+  EXPECT_EQ(status(registration("t-value", 2)), 403);
   allow("@schema:t-value", kWrite);
-  EXPECT_TRUE(eventually([&] { return status(registration("t-value", 1)) == 200; }));
+  EXPECT_TRUE(eventually([&] { return status(registration("t-value", 2)) == 409; }));
   EXPECT_EQ(status({"DELETE", "/subjects/t-value"}), 403);
 }
 
