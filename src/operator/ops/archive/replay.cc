@@ -13,7 +13,6 @@
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/spans.h"
-#include "tributary/ops/typed_filter.h"
 
 namespace tributary::ops {
 namespace {
@@ -124,15 +123,6 @@ std::vector<BatchRange> ranges_of(const ReplayPlan& plan) {
                       plan.reach});
   }
   return ranges;
-}
-
-// A replay writes records, so it does not guess what a filter means, as a search does.
-Status check_replay_filter(const std::string& text) {
-  if (text.empty()) return {};
-  const auto typed = parse_typed_filter(text);
-  if (!typed || typed->text == text) return {};
-  return fail(Errc::kInvalidArgument,
-              "a replay needs the filter in its exact form; a search reads this one as: " + typed->text);
 }
 
 Status count_matching(Session& session, const ReplayOptions& options, ReplayPlan& plan) {
@@ -325,7 +315,6 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   TRIBUTARY_TRY(find_parts(session, plan));
   if (session.report.failed()) return std::nullopt;
   TRIBUTARY_ASSIGN(plan.definition.placement, choose_placement(session, options, whole, ranges_of(plan)));
-  TRIBUTARY_TRY(check_replay_filter(options.filter));
   TRIBUTARY_ASSIGN(const std::string definition, definition_for(options, plan));
   if (!options.dry_run) {
     plan.link = name_for(session, options);

@@ -74,7 +74,7 @@ def searches_with_transactions(cluster: Cluster) -> None:
         [held] = api.ask("POST topics/orders/search")["unscanned"]
         assert held["end_offset"] - held["start_offset"] == 10 and "open transaction" in held["reason"]
     assert api.ask("POST topics/orders/search", filter="key = a")["filter"] == 'key == "a"'
-    api.refuses(400, 'reads this one as: key == "a"', "POST replay", topic="orders", into="guessed", filter="key = a")
+    api.refuses(400, "column", "POST replay", topic="orders", into="guessed", filter="key = a")
     api.refuses(400, "column", "POST topics/orders/search", filter="key ==")
     api.refuses(400, "", "POST topics/orders/search", filter="(" * 10_000 + "key exists" + ")" * 10_000)
     api.refuses(400, "cursor", "POST topics/orders/search", cursor="nonsense")
