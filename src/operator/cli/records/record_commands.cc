@@ -93,11 +93,10 @@ void add_consume_command(CLI::App& program, Session& session) {
   command.add_flag("-r,--regex", options.regex,
                    "Treat the topics as regular expressions that match whole names");
   command
-      .add_option(
-          "-o,--offset", options.offset,
-          "Where to start: start, end, N, +N, -N, @TIME (-N: the last N records); or a range: N:M, :end, "
-          "@-1h:end")
-      ->type_name("OFFSET");
+      .add_option("-o,--offset", options.offset,
+                  "Where to start: start, end, N, +N, -N (the last N records), @TIME; or a range: N:M, :end, "
+                  "@-1h:end")
+      ->option_text("OFFSET");
   command.add_flag("--from-beginning")->description("Same as --offset start")->excludes("--offset");
   command
       .add_option("--filter", options.filter,
