@@ -117,6 +117,7 @@ def records_stay_as_they_are(cluster: Cluster) -> None:
     arrived = api.ask("POST topics/odd/search", tail=True, cursor=tail)["records"]
     found = [{name: one[name] for name in ("key", "value", "headers")} for one in arrived]
     assert len(found) == 8 and found[::2] == found[1::2], f"the commands have written other records: {found}"
+    assert found[2]["key"].pop("decoded")["schema_id"] == 0x01020304, "these bytes begin as those of a serializer do"
     assert found[0]["value"]["text"] == records[0]["value"] and found[2]["key"] == {"size": 256, "base64": encoded}
     assert (found[4]["value"], found[6]["key"], found[6]["value"]) == (None, None, {"size": 0, "text": ""})
     assert exported(api, "odd", order="oldest") == consumed(cluster, "odd")
