@@ -138,7 +138,7 @@ TEST(JsonEncoder, UnionsWithinUnions_AreNotTriedForever) {
   const std::string schema = record_of(R"({"name": "f", "type": ["Order", {"type": "map", "values": ["Order",
       {"type": "map", "values": "Order"}]}]})");
   std::string deep = "1";
-  for (int i = 0; i < 200; ++i) deep = R"({"f":)" + deep + "}";
+  for (int i = 0; i < 200; ++i) deep.insert(0, R"({"f":)").append("}");
   EXPECT_EQ(encoded(schema, deep), "-");
 }
 
