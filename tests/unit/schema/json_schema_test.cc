@@ -77,6 +77,7 @@ TEST(JsonSchema, ValidatesByTheRulesOfEachDraft) {
            {"'exclusiveMaximum':18446744073709551615", "18446744073709551614", "18446744073709551615"},
            {"'multipleOf':0.01", "19.99", "19.999"},
            {"'enum':[1,'a',[2]]", "1.0", "2"},
+           {"'const':[{'a':18446744073709551615}]", "[{'a':18446744073709551615}]", "[{'a':-1}]"},
            {"'maxLength':1,'pattern':'^\\\\u00e9'", "'é'", "'e'"},
            {"'items':[{}],'additionalItems':false", "[1]", "[1,2]"},
            {"'uniqueItems':true,'contains':{'const':1}", "[2,1]", "[1,1]"},
@@ -153,6 +154,30 @@ TEST(JsonSchema, BoundsExponentialWork) {
   const SchemaPtr schema = parsed(ladder("oneOf", "{'maximum':1}"));
   EXPECT_EQ(parsed("{'maximum':2}")->why_cannot_read(*schema).error().code, Errc::kTooLarge);
   EXPECT_THAT(fault(schema, "1"), HasSubstr("steps"));
+}
+
+// Returns a schema that applies `part` 2,000 times to the same value.
+std::string often(const std::string& part) {
+  return fmt::format("{{'allOf':[{}],'$defs':{{'p':{}}}}}",
+                     fmt::join(std::vector<std::string>(2000, "{'$ref':'#/$defs/p'}"), ","), part);
+}
+
+TEST(JsonSchema, LongValuesAndNamesCountAsManySteps) {
+  std::string numbers = "[0";
+  for (int i = 1; i < 3000; ++i) numbers += fmt::format(",{}", i);
+  numbers += ']';
+  const std::string name = "'" + std::string(500'000, 'n') + "'";
+  EXPECT_THAT(fault(parsed(often("{'const':" + numbers + "}")), numbers), HasSubstr("steps"));
+  EXPECT_THAT(fault(parsed(often("{'uniqueItems':true}")), '[' + numbers + ",0]"), HasSubstr("steps"));
+  EXPECT_THAT(fault(parsed(often("{'propertyNames':{}}")), '{' + name + ":0}"), HasSubstr("steps"));
+  EXPECT_THAT(fault(parsed(often("{'dependencies':{" + name + ":['a']}}")), "{}"), HasSubstr("steps"));
+  EXPECT_THAT(refusal("{'$ref':'#/$defs/a','$defs':{'a':{}},'$id':" + name + "}"), HasSubstr("2000 bytes"));
+  std::string uses = "'p':{}";
+  for (int i = 0; i < 100; ++i) uses += fmt::format(",'p{}':{{'$ref':'#/$defs/p'}}", i);
+  EXPECT_FALSE(
+      parsed("{'properties':{" + uses + "},'$defs':{'p':{'type':'object','properties':{" + name + ":{}}}}}")
+          ->columns({})
+          .has_value());
 }
 
 TEST(JsonSchema, HasColumnsThatTakeItsDocuments) {

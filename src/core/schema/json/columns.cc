@@ -7,7 +7,7 @@ namespace {
 
 // A part that has no fixed shape, or is beyond these limits, is one column with its JSON text.
 constexpr size_t kMostColumns = 2000, kDeepestColumn = 32;
-constexpr std::string_view kJsonTextColumn = R"({"type":"string","jsonForm":"text"})";  // formats/json_form.h
+constexpr std::string_view kJsonTextColumn = R"({"type":"string","jsonForm":"text"})";
 
 constexpr size_t kColumnSteps = 200'000;
 
@@ -46,7 +46,7 @@ class ColumnFinder {
     std::set<std::string_view> names;
     for (const Node* node : facts.nodes)
       for (const auto& [name, schema] : node->properties)
-        if (effort_.spend(1)) names.insert(name);
+        if (effort_.spend(1 + name.size() / kBytesPerStep)) names.insert(name);
     return names;
   }
 
@@ -94,7 +94,8 @@ class ColumnFinder {
     std::vector<std::string> fields;
     fields.reserve(names.size());
     for (const std::string_view name : names) {
-      const std::string type = column_of(facts.property(name, effort_), !facts.requires_property(name));
+      const std::string type =
+          column_of(facts.property(name, effort_), !facts.requires_property(name, effort_));
       fields.push_back(fmt::format(R"({{"name":{},"type":{}}})", json_text(Json(std::string(name))), type));
     }
     return fmt::format(R"({{"type":"record","name":"Object_{}","fields":[{}]}})", ++records_,

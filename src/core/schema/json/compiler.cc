@@ -61,6 +61,9 @@ class Compiler {
     File& file = found->second;
     if (!is_new) return &file;
     const std::string address = address_of(document.json());
+    if (address.size() > kLongestAddress)
+      return fail(Errc::kTooLarge,
+                  fmt::format("#/{}: it has more than {} bytes", id_keyword(file.draft), kLongestAddress));
     file.root =
         &file.resources.try_emplace(address, Resource{&file, &document.json(), address}).first->second;
     TRIBUTARY_TRY(compile_at(document.json(), *file.root, "#"));

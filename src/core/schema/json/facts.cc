@@ -11,7 +11,7 @@ void close_over(Nodes& nodes, size_t from, Next next, Effort& effort) {
   std::set<const Node*> known(nodes.begin(), nodes.end());
   for (size_t i = from; i < nodes.size(); ++i) {
     const Nodes& others = std::invoke(next, *nodes[i]);
-    if (!effort.spend(1 + others.size())) return;
+    if (!effort.spend(1 + nodes[i]->weight + others.size())) return;
     for (const Node* other : others)
       if (known.insert(other).second) nodes.push_back(other);
   }
@@ -20,7 +20,7 @@ void close_over(Nodes& nodes, size_t from, Next next, Effort& effort) {
 }  // namespace
 
 Facts Facts::with(const Node* node, Effort& effort) const {
-  if (node == nullptr || !effort.spend(nodes.size()) || std::ranges::count(nodes, node) > 0) return *this;
+  if (!effort.spend(nodes.size()) || node == nullptr || std::ranges::count(nodes, node) > 0) return *this;
   Facts more = *this;
   more.nodes.push_back(node);
   close_over(more.nodes, nodes.size(), &Node::all_of, effort);
@@ -39,7 +39,7 @@ Facts Facts::item(size_t index, Effort& effort) const {
 
 Facts Facts::property(std::string_view name, Effort& effort) const {
   Facts facts;
-  for (size_t i = 0; i < nodes.size() && effort.spend(1); ++i) {
+  for (size_t i = 0; i < nodes.size() && effort.spend(1 + name.size() / kBytesPerStep); ++i) {
     const Node& node = *nodes[i];
     for (const Node* schema : schemas_of_property(node, name, effort)) facts = facts.with(schema, effort);
     if (node.unevaluated_properties != nullptr && !may_evaluate(node, name, effort))
@@ -55,8 +55,9 @@ Count Facts::count(Count Node::* which) const {
   return all;
 }
 
-bool Facts::requires_property(std::string_view name) const {
-  return std::ranges::any_of(nodes, [&](const Node* node) { return node->required.contains(name); });
+bool Facts::requires_property(std::string_view name, Effort& effort) const {
+  return effort.spend(nodes.size()) &&
+         std::ranges::any_of(nodes, [&](const Node* node) { return node->required.contains(name); });
 }
 
 const Nodes* Facts::open_union(Effort& effort) const {

@@ -19,7 +19,7 @@ struct Facts {
   Facts property(std::string_view name, Effort& effort) const;
 
   Count count(Count Node::* which) const;
-  bool requires_property(std::string_view name) const;
+  bool requires_property(std::string_view name, Effort& effort) const;
   // Returns an anyOf or oneOf of which no branch is known to hold, or null.
   const Nodes* open_union(Effort& effort) const;
   // Returns all values that are possible, if they are listed.

@@ -98,7 +98,9 @@ class Inclusion {
   }
 
   bool compare(const Node& reader, const Facts& writer) {
-    if (!effort_.descend()) return false;
+    size_t weight = reader.weight;
+    for (const Node* fact : writer.nodes) weight += fact->weight;
+    if (!effort_.spend(weight) || !effort_.descend()) return false;
     bool is_covered = false;
     if (const auto values = writer.values(effort_)) {
       is_covered = for_all(*values, [&](const Json* value) {
@@ -209,17 +211,18 @@ class Inclusion {
   bool required_names(const Node& reader, const Facts& writer) {
     return for_all(reader.required, [&](std::string_view name) {
       const auto declared = reader.properties.find(name);
-      return writer.requires_property(name) ||
+      return writer.requires_property(name, effort_) ||
              (declared != reader.properties.end() &&
               some_fact(about(declared->second), [](const Node& fact) { return fact.has_default; })) ||
              refuse("the reader requires '{}', but the writer does not; give it a default", shown_name(name));
     });
   }
 
-  static std::set<std::string_view> names_in(const Nodes& nodes) {
+  std::set<std::string_view> names_in(const Nodes& nodes) {
     std::set<std::string_view> names;
     for (const Node* node : nodes)
-      for (const auto& [name, schema] : node->properties) names.insert(name);
+      for (const auto& [name, schema] : node->properties)
+        if (effort_.spend(1)) names.insert(name);
     return names;
   }
 
@@ -242,11 +245,11 @@ class Inclusion {
     const bool has_rule_for_all = reader.other_properties != nullptr || !reader.pattern_properties.empty();
     std::set<std::string_view> names = names_in({&reader});
     if (has_rule_for_all) names.merge(names_in(writer.nodes));
-    return effort_.spend(names.size()) && for_all(names, [&](std::string_view name) {
-             const Facts written = writer.property(name, effort_);
-             return for_all(schemas_of_property(reader, name, effort_),
-                            [&](const Node* schema) { return property(reader, schema, name, written); });
-           });
+    return for_all(names, [&](std::string_view name) {
+      const Facts written = writer.property(name, effort_);
+      return for_all(schemas_of_property(reader, name, effort_),
+                     [&](const Node* schema) { return property(reader, schema, name, written); });
+    });
   }
 
   // For the properties without a name in either schema that match `pattern`, or else none of the reader's
@@ -283,7 +286,7 @@ class Inclusion {
     const auto is_absent = [&](std::string_view name) { return writer.property(name, effort_).kinds == 0; };
     for (const auto& demand : reader.required_with) {
       if (!some_fact(writer, [&](const Node& fact) { return fact.required_with.contains(demand); }) &&
-          !writer.requires_property(demand.second) && !is_absent(demand.first))
+          !writer.requires_property(demand.second, effort_) && !is_absent(demand.first))
         return refuse("the reader requires '{}' beside '{}', but the writer does not",
                       shown_name(demand.second), shown_name(demand.first));
     }
@@ -301,7 +304,8 @@ class Inclusion {
     if (holds(rest, {})) return true;
     std::set<std::string_view> patterns;
     for (const Node* member : family_of(reader, effort_))
-      for (const auto& [pattern, schema] : member->pattern_properties) patterns.insert(pattern);
+      for (const auto& [pattern, schema] : member->pattern_properties)
+        if (effort_.spend(1)) patterns.insert(pattern);
     const auto keeps_patterns = [&](const Node* member) {
       return for_all(member->pattern_properties,
                      [&](const auto& one) { return patterns.contains(one.first); });

@@ -22,6 +22,7 @@ class KeywordReader {
     for (const char* note : {"title", "description", "format"}) find(note, &Json::is_string, "a string");
     for (const char* store : {"definitions", "$defs"}) named_parts(store);
     node_.has_default = find("default") != nullptr;
+    weigh_names();
     return std::move(status_);
   }
 
@@ -174,6 +175,18 @@ class KeywordReader {
     node_.then = part("then", Draft::k7);
     node_.otherwise = part("else", Draft::k7);
     if (node_.condition == nullptr) node_.then = node_.otherwise = nullptr;
+  }
+
+  void weigh_names() {
+    const auto weigh = [&](std::string_view name) { node_.weight += name.size() / kBytesPerStep; };
+    weigh(node_.pattern.value_or(""));
+    std::ranges::for_each(node_.required, weigh);
+    for (const auto& [name, other] : node_.required_with) {
+      weigh(name);
+      weigh(other);
+    }
+    for (const NamedNodes* named : {&node_.properties, &node_.pattern_properties, &node_.schemas_with})
+      for (const auto& [name, schema] : *named) weigh(name);
   }
 
   const Json& object_;

@@ -13,6 +13,18 @@ constexpr std::pair<std::string_view, Kinds> kKindNames[] = {
     {"object", kObject},   {"array", kArray},     {"string", kString}, {"number", kNumber},
     {"integer", kInteger}, {"boolean", kBoolean}, {"null", kNull}};
 
+// The library's own order takes large unsigned numbers for negative ones.
+std::partial_ordering order_of(const Json& a, const Json& b) {
+  if (a.is_number() && b.is_number()) return number_of(a) <=> number_of(b);
+  if (!a.is_structured() || a.type() != b.type()) return int{b < a} <=> int{a < b};
+  std::partial_ordering order = a.size() <=> b.size();
+  for (auto left = a.begin(), right = b.begin(); std::is_eq(order) && left != a.end(); ++left, ++right) {
+    if (a.is_object()) order = left.key() <=> right.key();
+    if (std::is_eq(order)) order = order_of(*left, *right);
+  }
+  return order;
+}
+
 }  // namespace
 
 Kinds kind_of(const Json& value) {
@@ -64,8 +76,14 @@ bool is_multiple(long double number, long double factor) {
   return std::abs(quotient - std::round(quotient)) <= std::abs(quotient) * 1e-15L;
 }
 
-bool is_less(const Json* a, const Json* b) {
-  return a->is_number() && b->is_number() ? number_of(*a) < number_of(*b) : *a < *b;
+bool is_less(const Json* a, const Json* b) { return std::is_lt(order_of(*a, *b)); }
+
+size_t weight_of(const Json& value) {
+  if (value.is_string()) return 1 + value.get_ref<const std::string&>().size() / kBytesPerStep;
+  size_t weight = 1;
+  for (auto part = value.begin(); value.is_structured() && part != value.end(); ++part)
+    weight += weight_of(*part) + (value.is_object() ? part.key().size() / kBytesPerStep : 0);
+  return weight;
 }
 
 bool Node::lists(const Json& value) const { return std::ranges::binary_search(*values, &value, is_less); }

@@ -20,6 +20,9 @@ Kinds kind_of(const Json& value);
 Kinds kinds_named(std::string_view type);  // 0: there is no such type
 std::string kinds_text(Kinds kinds);       // "string or null"
 
+// To read or compare so many bytes of a text counts as a step (json/effort.h).
+inline constexpr size_t kBytesPerStep = 64;
+
 struct Bound {
   long double value = 0;  // holds every 64-bit integer
   bool is_exclusive = false;
@@ -48,6 +51,7 @@ struct Node {
   Kinds kinds = kAnyKind;                          // none for the schema `false`
   std::optional<std::vector<const Json*>> values;  // of enum and const, sorted
   bool has_default = false;
+  size_t weight = 0;  // the steps that its long names and patterns add to each use
 
   std::vector<Bound> bounds;
   std::optional<long double> factor;
@@ -78,6 +82,8 @@ struct Node {
 };
 
 bool is_less(const Json* a, const Json* b);
+// Returns the most steps that is_less() takes with this value.
+size_t weight_of(const Json& value);
 
 // These return a short text for a message.
 std::string shown(const Json& value);

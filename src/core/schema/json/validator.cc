@@ -3,8 +3,6 @@
 namespace tributary::schema::json_schema {
 namespace {
 
-constexpr size_t kBytesPerStep = 64;
-
 class Validator {
  public:
   using Evaluated = std::set<const Json*>;  // the items or members that some schema has looked at
@@ -12,7 +10,7 @@ class Validator {
   Validator(Effort& effort, bool explains) : effort_(effort), explains_(explains) {}
 
   bool check(const Node& node, const Json& value, Evaluated* outer = nullptr) {
-    if (!effort_.descend()) return false;
+    if (!effort_.spend(node.weight) || !effort_.descend()) return false;
     Evaluated own;
     const Node* rest = value.is_object() ? node.unevaluated_properties : node.unevaluated_items;
     Evaluated* seen = outer != nullptr || rest != nullptr ? &own : nullptr;
@@ -53,7 +51,8 @@ class Validator {
     if (node.kinds == 0) return refuse("the schema allows nothing here");
     if ((node.kinds & kind_of(value)) == 0)
       return explains_ && refuse("{} is not of the type {}", shown(value), kinds_text(node.kinds));
-    if (node.values && !node.lists(value)) return refuse("{} is not among the allowed values", shown(value));
+    if (node.values && !(effort_.spend(weight_of(value)) && node.lists(value)))
+      return refuse("{} is not among the allowed values", shown(value));
     if (value.is_number()) return check_number(node, value);
     if (value.is_string()) return check_string(node, value.get_ref<const std::string&>());
     if (value.is_array()) return check_array(node, value, seen) && check_contained(node, value, seen);
@@ -82,7 +81,7 @@ class Validator {
     for (size_t i = 0; i < array.size() && node.item(i) != nullptr; ++i)
       if (!check_part(*node.item(i), array[i], std::to_string(i), seen)) return false;
     if (!node.has_unique_items) return true;
-    if (!effort_.spend(array.size())) return false;
+    if (!effort_.spend(weight_of(array))) return false;
     std::set<const Json*, decltype(&is_less)> items(is_less);
     for (const Json& item : array)
       if (!items.insert(&item).second)
@@ -116,6 +115,7 @@ class Validator {
 
   bool check_members(const Node& node, const Json& object, Evaluated* seen) {
     for (const auto& [name, member] : object.get_ref<const Json::object_t&>()) {
+      if (!effort_.spend(name.size() / kBytesPerStep)) return false;
       if (node.property_names != nullptr && !check_part(*node.property_names, name, name, nullptr))
         return false;
       for (const Node* schema : schemas_of_property(node, name, effort_))
