@@ -1,14 +1,29 @@
 // The input is an Avro schema, a zero byte, and a value: in binary, and as JSON. What is printed can be
-// parsed, what is decoded is JSON, and the seeker refuses the same data as the decoder.
+// parsed, what is decoded is JSON, and the seeker refuses the same data as the decoder. Merged columns keep
+// it valid.
 #include <simdjson.h>
 
 #include "tributary/base/assert.h"
+#include "tributary/formats/merged_columns.h"
 #include "tributary/schema/schema.h"
 #include "tributary/schema/seeker.h"
 
 namespace {
 
 using namespace tributary;
+
+// `data` fits the schema.
+void check_columns(const schema::Schema& avro, ByteView data) {
+  auto source = avro.columns(data).and_then(formats::ValueSchema::read_rows);
+  if (!source) return;
+  const auto merged =
+      formats::MergedColumns().with(std::make_shared<formats::ValueSchema>(std::move(*source)));
+  const auto columns = merged.and_then(&formats::MergedColumns::schema);
+  std::vector<uint8_t> converted;
+  if (!columns || !merged->convert(0, data, converted)) return;
+  if (const auto reader = schema::parse(schema::Type::kAvro, columns->text, {}))
+    TRIBUTARY_ASSERT((*reader)->seeker()->fits(converted));
+}
 
 void check_value(const schema::Schema& avro, ByteView data) {
   std::string json;
@@ -18,6 +33,7 @@ void check_value(const schema::Schema& avro, ByteView data) {
   if (!status) return;
   simdjson::dom::parser parser;
   TRIBUTARY_ASSERT(parser.parse(json).error() == simdjson::SUCCESS);
+  check_columns(avro, data);
   std::forward_list<std::string> texts;
   const std::string path[] = {"a", "0", "b"};
   for (size_t steps = 0; steps <= std::size(path); ++steps) avro.seeker()->seek(data, {path, steps}, texts);

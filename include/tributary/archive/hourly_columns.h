@@ -31,6 +31,8 @@ class RegisteredColumns {
 
   // Null: the values are bytes.
   const formats::ValueSchema* schema() const { return schema_ ? &*schema_ : nullptr; }
+  // Why the first schema that was left out gives no columns. Empty: none was left out.
+  const std::string& warning() const { return warning_; }
   // Appends the record's value in that schema. Returns false if it does not fit.
   bool encode(const wire::RecordView& record, std::vector<uint8_t>& out);
 
@@ -42,17 +44,20 @@ class RegisteredColumns {
     bool is_used = false;                                 // a record fits them
     std::optional<size_t> source = {};                    // in `merged_`
   };
-  using LayoutKey = std::pair<schema::SchemaName, std::string>;  // with the indexes of the message
+  using LayoutKey = std::pair<schema::SchemaName, std::string_view>;  // with Schema::message_of()
 
   Status look_at(const wire::RecordView& record, std::string_view topic, schema::Catalog& catalog);
   // Returns the value in the encoding of the layout's columns.
   std::optional<ByteView> read(const Layout& layout, ByteView data);
-  void merge(const HourlyOptions& options);
+  Status merge(Layout& layout, const HourlyOptions& options);
+  void leave_out(const schema::SchemaName& name, const Error& why);
+  Status pass_over(const schema::SchemaName& name);
 
   std::map<schema::SchemaName, schema::SchemaPtr> schemas_;  // null: there is no such schema
   std::map<LayoutKey, Layout> layouts_;
   formats::MergedColumns merged_;
   std::optional<formats::ValueSchema> schema_;
+  std::string warning_;
 
   formats::JsonEncoder encoder_;
   std::string json_;

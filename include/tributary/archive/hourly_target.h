@@ -26,6 +26,9 @@ struct HourlyTarget {
   // Is told of each gap that the files come to, and of what happens then.
   std::function<void(const PartitionAddress&, const OffsetRange&, std::string_view consequence)> on_gap =
       [](const PartitionAddress&, const OffsetRange&, std::string_view) {};
+  // Is told why files that have been written lack the typed fields of a registered schema.
+  std::function<void(const PartitionAddress&, std::string_view why)> on_untyped = [](const PartitionAddress&,
+                                                                                     std::string_view) {};
 
   bool is_in_bucket() const { return &files == &store; }
 

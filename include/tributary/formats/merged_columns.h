@@ -28,7 +28,7 @@ class MergedColumns {
 
   // Appends `value` in the encoding of schema(). It must be a valid encoding by that source. Returns false
   // and leaves `out` as it was if readers could refuse a file for the value, such as for text that is not
-  // UTF-8.
+  // UTF-8, or if it would grow to more than a thousand times its size.
   bool convert(size_t source, ByteView value, std::vector<uint8_t>& out) const;
 
  private:

@@ -39,6 +39,14 @@ struct ValueSchema {
     kUnion,  // of anything but null and one other type
   };
   enum class Logical : uint8_t { kNone, kDecimal, kUuid, kDate, kTimeOfDay, kTimestamp, kLocalTimestamp };
+  // What JSON a type takes beyond the usual, so that one odd field does not cost a record its columns. It is
+  // the attribute "jsonForm", which only read_rows() reads.
+  enum class JsonForm : uint8_t {
+    kUsual,
+    kText,    // "text": a string has the JSON text of any value
+    kSymbol,  // "symbol": the same, but a JSON string loses its quotes
+    kIeee,    // "ieee": a float or double may also be "NaN", "Infinity" or "-Infinity"
+  };
   struct Type {
     Kind kind = Kind::kEnum;
     std::vector<Field> fields = {};         // of a record, or the branches of a union
@@ -49,6 +57,7 @@ struct ValueSchema {
     int32_t precision = 0;  // of a decimal
     int32_t scale = 0;      // digits behind the point, of a decimal or of the seconds of a time
     std::string name = {};  // of a record, an enum or a fixed, with its namespace
+    JsonForm json_form = JsonForm::kUsual;
   };
 
   // Reads the bytes of a file that somebody has saved (base/text_input.h). Returns kInvalidArgument with the

@@ -1,5 +1,6 @@
 // A parsed schema: Avro, Protobuf or JSON Schema. It never changes, so threads may share it.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -16,6 +17,9 @@ inline constexpr size_t kLongestSchema = 1 << 20;  // bytes of its text
 inline constexpr size_t kDeepestSchema = 200;      // levels of brackets in its text
 inline constexpr size_t kDeepestValue = 200;       // levels of a record
 inline constexpr size_t kLongestJson = 64 << 20;   // of a decoded record
+
+// The limit for a record with so many bytes. Names and defaults could make megabytes of each byte.
+constexpr size_t longest_json(size_t bytes) { return std::min(kLongestJson, kLongestSchema + 1024 * bytes); }
 
 enum class Type : uint8_t { kAvro, kProtobuf, kJson };
 
@@ -64,6 +68,8 @@ class Schema {
   // Returns the Avro schema of a record into which formats::JsonEncoder puts what to_json() makes of such
   // data. Fails with kUnsupported if there is none.
   virtual Result<std::string> columns(ByteView data) const = 0;
+  // Returns the full name of the data's Protobuf message, or nothing. Data of one name has the same columns.
+  virtual std::string_view message_of(ByteView /*data*/) const { return {}; }
   // Null if fields can be found only in what to_json() makes. It lives as long as the schema.
   virtual const Seeker* seeker() const { return nullptr; }
 

@@ -1,5 +1,7 @@
 #include "archive/hourly_writer.h"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 
 #include "archive/archive_state.h"
@@ -67,6 +69,9 @@ Status HourlyWriter::open(const config::Values& values) {
   };
   target.on_gap = [this](const auto& address, const auto& gap, std::string_view consequence) {
     service_.problems.note_gap(address, gap, consequence);
+  };
+  target.on_untyped = [](const archive::PartitionAddress& address, std::string_view why) {
+    spdlog::warn("{}-{}: in the hourly files, {}", address.topic, address.partition, why);
   };
   const int threads = values.get_int("tributary.archive.hourly.threads");
   most_retries_ = std::max(threads / 2, 1);

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "tributary/base/varint.h"
 #include "tributary/formats/row_format.h"
 #include "tributary/schema/seeker.h"
 
@@ -14,18 +13,9 @@ std::string columns_key(const PartitionAddress& address) {
                      address.partition);
 }
 
-bool can_have(const HourlyOptions& options, const Result<formats::ValueSchema>& columns) {
-  return columns && formats::RowFormat::make(options.format, options.codec, &*columns);
-}
-
-// Protobuf's data begins with a count, and as many indexes.
-std::string message_in(const schema::Schema& schema, ByteView data) {
-  if (schema.type() != schema::Type::kProtobuf) return {};
-  uint32_t count = 0, index = 0;
-  size_t size = read_varint32(data, count);
-  for (size_t i = 0; i < std::min<size_t>(count / 2, schema::kDeepestSchema); ++i)
-    size += read_varint32(data.subspan(size), index);
-  return std::string(as_text(data.first(size)));
+Result<formats::ValueSchema> if_usable(Result<formats::ValueSchema> columns, const HourlyOptions& options) {
+  if (columns) TRIBUTARY_TRY(formats::RowFormat::make(options.format, options.codec, &*columns));
+  return columns;
 }
 
 }  // namespace
@@ -40,7 +30,10 @@ Status RegisteredColumns::find(std::string_view topic, ByteView batches, const H
     wire::RecordIterator records(*plain, batch->record_count());
     while (const auto record = records.next()) TRIBUTARY_TRY(look_at(*record, topic, *options.catalog));
   }
-  merge(options);
+  for (auto& [key, layout] : layouts_) {
+    if (!layout.is_used) continue;
+    if (const Status merged = merge(layout, options); !merged) leave_out(key.first, merged.error());
+  }
   return {};
 }
 
@@ -50,7 +43,7 @@ Status RegisteredColumns::look_at(const wire::RecordView& record, std::string_vi
   if (!framed) return {};
   auto known = schemas_.find(framed->schema);
   if (known == schemas_.end()) {
-    if (schemas_.size() == kMostSchemas) return {};
+    if (schemas_.size() == kMostSchemas) return pass_over(framed->schema);
     const auto found = catalog.find(framed->schema, schema::subject_of(topic, schema::Part::kValue));
     if (!found && !schema::is_verdict(found.error()))
       return fail(Errc::kBusy, fmt::format("they wait for the schema {}: {}", schema::to_text(framed->schema),
@@ -60,11 +53,12 @@ Status RegisteredColumns::look_at(const wire::RecordView& record, std::string_vi
   const schema::SchemaPtr& schema = known->second;
   if (!schema) return {};
   const ByteView data = framed->data(joined_);
-  const LayoutKey key{framed->schema, message_in(*schema, data)};
+  const LayoutKey key{framed->schema, schema->message_of(data)};
   auto layout = layouts_.find(key);
   if (layout == layouts_.end()) {
-    if (layouts_.size() == kMostSchemas) return {};
+    if (layouts_.size() == kMostSchemas) return pass_over(framed->schema);
     auto columns = schema->columns(data).and_then(formats::ValueSchema::read_rows);
+    if (!columns && columns.error().code != Errc::kCorruption) leave_out(key.first, columns.error());
     auto shared = columns ? std::make_shared<const formats::ValueSchema>(std::move(*columns)) : nullptr;
     layout = layouts_.emplace(key, Layout{schema, std::move(shared)}).first;
   }
@@ -85,16 +79,23 @@ std::optional<ByteView> RegisteredColumns::read(const Layout& layout, ByteView d
 }
 
 // A layout is left out if the files could not have it beside those with lower ids.
-void RegisteredColumns::merge(const HourlyOptions& options) {
-  for (auto& [key, layout] : layouts_) {
-    if (!layout.is_used) continue;
-    auto wider = merged_.with(layout.columns);
-    auto columns = wider.and_then(&formats::MergedColumns::schema);
-    if (!can_have(options, columns)) continue;
-    layout.source = merged_.sources();
-    merged_ = std::move(*wider);
-    schema_ = std::move(*columns);
-  }
+Status RegisteredColumns::merge(Layout& layout, const HourlyOptions& options) {
+  TRIBUTARY_ASSIGN(formats::MergedColumns wider, merged_.with(layout.columns));
+  TRIBUTARY_ASSIGN(schema_, if_usable(wider.schema(), options));
+  layout.source = merged_.sources();
+  merged_ = std::move(wider);
+  return {};
+}
+
+void RegisteredColumns::leave_out(const schema::SchemaName& name, const Error& why) {
+  if (warning_.empty())
+    warning_ = fmt::format("values with the schema {} get no typed fields: {:.500}", schema::to_text(name),
+                           why.message);
+}
+
+Status RegisteredColumns::pass_over(const schema::SchemaName& name) {
+  leave_out(name, {Errc::kTooLarge, "the records name too many schemas"});
+  return {};
 }
 
 Status RegisteredColumns::recall(ObjectStore& store, const PartitionAddress& address,
@@ -102,8 +103,8 @@ Status RegisteredColumns::recall(ObjectStore& store, const PartitionAddress& add
   if (schema_) return {};
   const auto text = store.get(columns_key(address), 0, UINT64_MAX);
   if (!text) return text.error().code == Errc::kNotFound ? Status{} : tl::unexpected(text.error());
-  auto columns = formats::ValueSchema::read(as_text(*text));
-  if (can_have(options, columns)) schema_ = std::move(*columns);  // the format may be another one by now
+  auto columns = if_usable(formats::ValueSchema::read(as_text(*text)), options);
+  if (columns) schema_ = std::move(*columns);  // the format may be another one by now
   return {};
 }
 
@@ -118,7 +119,7 @@ bool RegisteredColumns::encode(const wire::RecordView& record, std::vector<uint8
   const auto known = framed ? schemas_.find(framed->schema) : schemas_.end();
   if (known == schemas_.end() || !known->second) return false;
   const ByteView data = framed->data(joined_);
-  const auto layout = layouts_.find({framed->schema, message_in(*known->second, data)});
+  const auto layout = layouts_.find({framed->schema, known->second->message_of(data)});
   if (layout == layouts_.end() || !layout->second.source) return false;
   const std::optional<ByteView> value = read(layout->second, data);
   return value && merged_.convert(*layout->second.source, *value, out);

@@ -237,6 +237,7 @@ Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& de
     piece.first = made.next;
     piece.batches = batches_from(piece.batches, made.next);
   }
+  if (!registered.warning().empty()) target_.on_untyped(address_, registered.warning());
   TRIBUTARY_TRY(registered.note(target_.store, address_));
   TRIBUTARY_TRY(hours_.note(hours, now_));
   return set_done(target_.store, address_, decision);

@@ -4,7 +4,6 @@
 
 #include <cmath>
 
-#include "json_form.h"
 #include "tributary/formats/avro_encoding.h"
 #include "tributary/formats/logical_values.h"
 
@@ -13,14 +12,19 @@ namespace {
 
 using simdjson::dom::element;
 
-constexpr int kExactDigits = 15;  // that a double always keeps
+constexpr int kExactDigits = 15;          // that a double always keeps
+constexpr size_t kMostGrowth = 64 << 20;  // by what stands for missing fields
 
 // Encodes one value with all that it contains. Functions return false if something does not fit.
 class JsonWalk {
  public:
   // Unions within unions could try a number of ways that is exponential in the size of the text.
   JsonWalk(const ValueSchema& schema, JsonRules rules, size_t text_size, std::vector<uint8_t>& out)
-      : schema_(schema), rules_(rules), tries_left_(1000 + 10 * text_size), out_(out) {}
+      : schema_(schema),
+        rules_(rules),
+        tries_left_(1000 + 10 * text_size),
+        longest_(out.size() + sizeof(double) * text_size + kMostGrowth),
+        out_(out) {}
 
   bool put(ValueSchema::Use use, const element& json) {
     if (use.null_at >= 0) {
@@ -36,6 +40,7 @@ class JsonWalk {
  private:
   using Kind = ValueSchema::Kind;
   using Logical = ValueSchema::Logical;
+  using JsonForm = ValueSchema::JsonForm;
 
   bool put_plain(const ValueSchema::Type& type, const element& json) {
     switch (type.kind) {
@@ -48,14 +53,14 @@ class JsonWalk {
       case Kind::kLong:
         return put_integer(json, INT64_MIN, INT64_MAX);
       case Kind::kFloat:
-        return put_number<float>(json, json_form_of(type));
+        return put_number<float>(json, type.json_form);
       case Kind::kDouble:
-        return put_number<double>(json, json_form_of(type));
+        return put_number<double>(json, type.json_form);
       case Kind::kBytes:
       case Kind::kFixed:
         return put_latin1(type, json);
       case Kind::kString:
-        return put_text(json, json_form_of(type));
+        return put_text(json, type.json_form);
       case Kind::kRecord:
         return put_record(type, json);
       case Kind::kEnum:
@@ -204,7 +209,7 @@ class JsonWalk {
     return std::ranges::all_of(type.fields, [&](const ValueSchema::Field& field) {
       if (find(object, field.name, member)) return put(field.use, (member++).value());
       if (field.missing) out_.insert(out_.end(), field.missing->begin(), field.missing->end());
-      return field.missing.has_value();
+      return field.missing && out_.size() <= longest_;
     });
   }
 
@@ -249,6 +254,7 @@ class JsonWalk {
   const ValueSchema& schema_;
   const JsonRules rules_;
   size_t tries_left_;  // of branches of unions
+  const size_t longest_;
   std::vector<uint8_t>& out_;
 };
 

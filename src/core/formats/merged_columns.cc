@@ -12,7 +12,10 @@ namespace tributary::formats {
 namespace {
 
 constexpr size_t kMostMergedParts = 100'000;  // fields, items and branches
+constexpr size_t kBytesOfPart = 64;           // a long name counts as several
 constexpr size_t kDeepestMerge = 200;
+constexpr size_t kWidestSlot = 10'000;
+constexpr size_t kLongestMergedSchema = 4 << 20;  // it is in each file
 
 bool is_number(ValueSchema::Kind kind) {
   return kind >= ValueSchema::Kind::kInt && kind <= ValueSchema::Kind::kDouble;
@@ -69,7 +72,9 @@ class ColumnMerge {
     const auto [known, is_new] = pairs_.emplace(std::pair(index, column), moves_.size());
     if (!is_new) return known->second;
     const ValueSchema::Type& type = source_.types[index];
-    parts_ += 1 + type.fields.size() + type.symbols.size() + graph_.columns[column].slots.size();
+    parts_ += 1 + graph_.columns[column].slots.size();
+    for (const ValueSchema::Field& field : type.fields) parts_ += 1 + field.name.size() / kBytesOfPart;
+    for (const std::string& symbol : type.symbols) parts_ += 1 + symbol.size() / kBytesOfPart;
     if (std::max(parts_, graph_.slots.size()) > kMostMergedParts || depth_ == kDeepestMerge)
       return fail(Errc::kUnsupported, "the schemas have too many types");
     if (!widen(graph_.columns[column].type, type)) return fail(Errc::kUnsupported, "a type has two meanings");
@@ -161,6 +166,18 @@ class ColumnMerge {
   size_t parts_ = 0, depth_ = 0;
 };
 
+// A slot that contains itself counts as one column there.
+size_t measure_slot(MergedGraph& graph, size_t index, size_t depth) {
+  MergedGraph::Slot& slot = graph.slots[index];
+  if (slot.width > 0 || depth > kDeepestMerge) return std::max<size_t>(slot.width, 1);
+  size_t width = slot.width = 1;
+  for (const size_t column : slot.columns) {
+    ++width;
+    for (const size_t part : graph.columns[column].slots) width += measure_slot(graph, part, depth + 1);
+  }
+  return slot.width = std::min(width, kWidestSlot);
+}
+
 // Makes an Avro name of UTF-8. Characters beyond ASCII keep their numbers, or most words of other scripts
 // would get the same name.
 std::string cleaned_name(std::string_view name) {
@@ -187,9 +204,20 @@ class ColumnPrinter {
   explicit ColumnPrinter(const MergedGraph& graph)
       : graph_(graph), names_(graph.columns.size()), taken_(std::begin(kRowTypes), std::end(kRowTypes)) {}
 
-  // The result is no schema if it would be too deep.
+  Result<std::string> run() && {
+    std::string text = print(0, 0);
+    if (!is_too_large_ && text.size() <= kLongestMergedSchema) return text;
+    return fail(Errc::kUnsupported,
+                fmt::format("the schema of the columns has more than {} levels or {} bytes", kDeepestMerge,
+                            kLongestMergedSchema));
+  }
+
+ private:
+  // An array or a map is written wherever it is used, so the text can be far larger than the graph.
   std::string print(size_t index, size_t depth) {
-    if (depth > kDeepestMerge) return "null";
+    size_ += std::max(names_[index].size(), name_of(graph_.columns[index].type.kind).size());
+    is_too_large_ |= depth > kDeepestMerge || size_ > kLongestMergedSchema;
+    if (is_too_large_) return {};
     if (!names_[index].empty()) return fmt::format(R"("{}")", names_[index]);
     const MergedGraph::Column& column = graph_.columns[index];
     const ValueSchema::Type& type = column.type;
@@ -211,7 +239,6 @@ class ColumnPrinter {
     return text + '}';
   }
 
- private:
   std::string free_name(const std::string& wanted) {
     std::string name = wanted;
     while (!taken_.insert(name).second) name = fmt::format("{}_{}", wanted, ++repeats_);
@@ -245,6 +272,8 @@ class ColumnPrinter {
   std::vector<std::string> names_;  // of the named columns that were printed
   std::set<std::string> taken_;
   int repeats_ = 1;
+  size_t size_ = 0;  // of the names of types so far
+  bool is_too_large_ = false;
 };
 
 }  // namespace
@@ -258,6 +287,8 @@ Result<MergedColumns> MergedColumns::with(std::shared_ptr<const ValueSchema> sou
   MergedColumns wider;
   *wider.graph_ = *graph_;
   TRIBUTARY_ASSIGN(std::vector<MergedGraph::Move> moves, ColumnMerge(*wider.graph_, *source).run());
+  for (MergedGraph::Slot& slot : wider.graph_->slots) slot.width = 0;
+  for (size_t slot = 0; slot < wider.graph_->slots.size(); ++slot) measure_slot(*wider.graph_, slot, 0);
   wider.graph_->sources.push_back(
       std::make_shared<MergedGraph::Source>(MergedGraph::Source{std::move(source), std::move(moves)}));
   return wider;
@@ -267,7 +298,7 @@ size_t MergedColumns::sources() const { return graph_->sources.size(); }
 
 Result<ValueSchema> MergedColumns::schema() const {
   if (graph_->columns.empty()) return fail(Errc::kInvalidArgument, "there are no columns");
-  return ValueSchema::read(ColumnPrinter(*graph_).print(0, 0));
+  return ColumnPrinter(*graph_).run().and_then(ValueSchema::read);
 }
 
 }  // namespace tributary::formats

@@ -12,6 +12,7 @@ struct MergedGraph {
     std::string name;               // of a field
     std::vector<size_t> columns{};  // the branches of its union, without null, which is the first
     bool is_nullable = false;
+    size_t width = 0;  // about so many of Parquet's columns get an entry for each value here, also for null
 
     bool is_union() const { return columns.size() + (is_nullable ? 1 : 0) > 1; }
   };

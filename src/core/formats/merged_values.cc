@@ -9,7 +9,8 @@
 namespace tributary::formats {
 namespace {
 
-constexpr size_t kLongestMergedValue = 256 << 20;  // the nulls for missing fields can make a value grow
+// A value can grow in a file: by the nulls of all columns within each item, and by the names of symbols.
+constexpr size_t kGrowthForFree = 1 << 20, kGrowthPerByte = 1024, kMostMergedGrowth = 256 << 20;
 
 // `bytes` are a number in two's complement, the highest first.
 bool has_at_most_digits(ByteView bytes, int32_t digits) {
@@ -32,19 +33,23 @@ class ValueConversion {
  public:
   ValueConversion(const MergedGraph& graph, const MergedGraph::Source& source, ByteView value,
                   std::vector<uint8_t>& out)
-      : graph_(graph), source_(source), in_(value), out_(out), limit_(out.size() + kLongestMergedValue) {}
+      : graph_(graph),
+        source_(source),
+        in_(value),
+        out_(out),
+        room_(std::min(kMostMergedGrowth, kGrowthForFree + kGrowthPerByte * value.size())) {}
 
   bool put(const MergedGraph::Move& move) {
     const ValueSchema::Type& to = graph_.columns[move.column].type;
     switch (move.from->kind) {
       case Kind::kRecord:
-        return (move.is_in_order ? put_fields(move) : put_shuffled_fields(move)) && out_.size() < limit_;
+        return grow(graph_.columns[move.column].slots.size()) &&
+               (move.is_in_order ? put_fields(move) : put_shuffled_fields(move));
       case Kind::kArray:
       case Kind::kMap:
         return put_items(move);
       case Kind::kEnum:
-        put_long(out_, static_cast<int64_t>(move.places[static_cast<size_t>(in_.take_long())]));
-        return true;
+        return put_symbol(to, move.places[static_cast<size_t>(in_.take_long())]);
       case Kind::kInt:
       case Kind::kLong:
         return put_integer(to, in_.take_long());
@@ -62,6 +67,17 @@ class ValueConversion {
   }
 
  private:
+  bool grow(size_t size) {
+    if (size > room_) return false;
+    room_ -= size;
+    return true;
+  }
+
+  bool put_symbol(const ValueSchema::Type& to, size_t place) {
+    put_long(out_, static_cast<int64_t>(place));
+    return grow(to.symbols[place].size());
+  }
+
   bool put(const MergedGraph::Route& route) {
     const MergedGraph::Slot& slot = graph_.slots[route.slot];
     const MergedGraph::Route::Way& way =
@@ -112,6 +128,7 @@ class ValueConversion {
     while (int64_t count = in_.take_long()) {
       if (count < 0) in_.take_long();  // the size of the block
       count = std::abs(count);
+      if (!grow(static_cast<size_t>(count) * graph_.slots[move.routes[0].slot].width)) return false;
       for (put_long(out_, count); count > 0; --count) {
         if (move.from->kind == Kind::kMap && !put_binary(kKey, in_.take_bytes())) return false;
         if (!put(move.routes[0])) return false;
@@ -154,7 +171,7 @@ class ValueConversion {
   const MergedGraph::Source& source_;
   AvroInput in_;
   std::vector<uint8_t>& out_;
-  const size_t limit_;
+  size_t room_;
 };
 
 }  // namespace

@@ -9,7 +9,9 @@
 namespace tributary::formats {
 namespace {
 
-constexpr size_t kMostColumns = 10'000;  // types that are used again and again could make any number
+constexpr size_t kMostColumns = 10'000;      // types that are used again and again could make any number
+constexpr size_t kLongestPath = 1000;        // and any depth
+constexpr size_t kMostPathBytes = 32 << 20;  // each column has the names of all fields around it
 
 enum class Repetition : int32_t { kRequired, kOptional, kRepeated };
 
@@ -90,6 +92,7 @@ class SchemaWalk {
     path_.push_back(name);
     definition_ += is_optional;
     if (is_open_[use.type]) return refuse("a record that contains itself");
+    if (path_.size() > kLongestPath) return refuse(fmt::format("more than {} levels", kLongestPath));
     const size_t before = schema_.columns.size();
     is_open_[use.type] = true;
     TRIBUTARY_TRY(add_type(type, is_optional ? Repetition::kOptional : Repetition::kRequired));
@@ -146,6 +149,8 @@ class SchemaWalk {
   Status add_column(ParquetSchema::Type type) {
     if (schema_.columns.size() == kMostColumns)
       return refuse(fmt::format("more than {} columns", kMostColumns));
+    for (const std::string& step : path_) path_bytes_ += sizeof(std::string) + step.size();
+    if (path_bytes_ > kMostPathBytes) return refuse("so many columns with such long paths");
     schema_.columns.push_back({type, path_, repetition_, definition_});
     return {};
   }
@@ -180,13 +185,14 @@ class SchemaWalk {
   }
 
   tl::unexpected<Error> refuse(std::string_view what) const {
-    return fail(Errc::kUnsupported,
-                fmt::format("Parquet cannot have the field '{}': {}", fmt::join(path_, "."), what));
+    return fail(Errc::kUnsupported, fmt::format("Parquet cannot have the field '{:.300}': {}",
+                                                fmt::to_string(fmt::join(path_, ".")), what));
   }
 
   ParquetSchema& schema_;
   std::vector<bool> is_open_;  // the types that contain the place where the walk is
   std::vector<std::string> path_;
+  size_t path_bytes_ = 0;  // of all columns
   uint16_t repetition_ = 0;
   uint16_t definition_ = 0;
 };

@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "json_form.h"
 #include "logical_types.h"
 #include "tributary/base/text_input.h"
 #include "tributary/formats/avro_encoding.h"
@@ -26,6 +25,13 @@ constexpr size_t kDeepestSchema = 400;  // levels of JSON
 std::optional<Kind> primitive_of(std::string_view name) {
   const auto kind = static_cast<Kind>(std::ranges::find(kKindNames, name) - kKindNames);
   return kind <= Kind::kString ? std::optional(kind) : std::nullopt;
+}
+
+ValueSchema::JsonForm json_form_named(std::string_view name) {
+  using enum ValueSchema::JsonForm;
+  if (name == "text") return kText;
+  if (name == "symbol") return kSymbol;
+  return name == "ieee" ? kIeee : kUsual;
 }
 
 tl::unexpected<Error> refuse(std::string reason) { return fail(Errc::kInvalidArgument, std::move(reason)); }
@@ -87,7 +93,7 @@ class SchemaReader {
     ValueSchema::Type type;
     if (const auto primitive = primitive_of(name)) {
       type.kind = *primitive;
-      if (!is_file_) set_json_form(text_of(json, "jsonForm"), type);
+      if (!is_file_) type.json_form = json_form_named(text_of(json, "jsonForm"));
     } else if (json.is_object() && (name == "array" || name == "map")) {
       type.kind = name == "map" ? Kind::kMap : Kind::kArray;
       TRIBUTARY_ASSIGN(type.items, read_part(json, name == "map" ? "values" : "items"));

@@ -12,6 +12,7 @@ namespace {
 
 constexpr int kDeepest = 64;
 constexpr size_t kMostParts = 1000;
+constexpr int64_t kRegexMemory = 1 << 20;
 
 // `pointer` is empty or begins with a slash. In it, ~0 stands for ~ and ~1 for a slash.
 std::optional<std::vector<std::string>> steps_of(const std::string& pointer) {
@@ -29,7 +30,6 @@ std::optional<std::vector<std::string>> steps_of(const std::string& pointer) {
   }
   return steps;
 }
-constexpr int64_t kRegexMemory = 1 << 20;
 
 struct Comparator {
   std::string_view symbol;

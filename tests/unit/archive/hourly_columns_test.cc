@@ -18,6 +18,9 @@ class HourlyColumns : public test::HourlyTest {
     target_.options.format = formats::FileFormat::kParquet;
     target_.options.catalog = &catalog_;
     target_.on_files = [this](const HourlyFiles& made) { made_ = made; };
+    target_.on_untyped = [this](const PartitionAddress&, std::string_view why) {
+      warnings_.emplace_back(why);
+    };
   }
 
   void add(int32_t id, const std::string& fields) {
@@ -52,6 +55,7 @@ class HourlyColumns : public test::HourlyTest {
   HourlyTopic topic_ = create();
   Offset next_ = 0;
   HourlyFiles made_;
+  std::vector<std::string> warnings_;
 };
 
 TEST_F(HourlyColumns, VersionsShareAFileAndLoseNoField) {
@@ -149,6 +153,8 @@ TEST_F(HourlyColumns, WhatDoesNotFitIsUnparsed) {
   EXPECT_NE(rows[0], "null");
   EXPECT_EQ(std::ranges::count(rows, "null"), 6);
   EXPECT_EQ(made_.unparsed, 6);
+  EXPECT_THAT(warnings_,
+              testing::ElementsAre("values with the schema 2 get no typed fields: a type has two meanings"));
 }
 
 TEST_F(HourlyColumns, ValuesStayBytesUntilOneIsDecodedAndThenNeverAgain) {
@@ -184,7 +190,74 @@ TEST_F(HourlyColumns, ARecordThatContainsItselfIsTypedOnlyInAvro) {
   target_.options.format = formats::FileFormat::kAvro;
   ASSERT_TRUE(write_values({chain}));
   EXPECT_THAT(std::string(as_text(made_.files.at(0).content)), testing::HasSubstr(R"("name":"next")"));
+  EXPECT_THAT(warnings_,
+              testing::ElementsAre(testing::EndsWith("'value.next': a record that contains itself")));
   EXPECT_EQ(made_.unparsed, 0);
+}
+
+TEST_F(HourlyColumns, ASchemaWithoutColumnsGetsAWarning) {
+  add(1, "");
+  catalog_.add(2, schema::Type::kAvro, in_json("'long'"));
+  written({value(1, "{}")});
+  written({value(2, "1")});
+  EXPECT_THAT(warnings_, testing::ElementsAre(testing::EndsWith("a record without fields"),
+                                              testing::EndsWith("not a record")));
+}
+
+TEST_F(HourlyColumns, ProtobufWithoutIndexesHasOneLayout) {
+  catalog_.add(1, schema::Type::kProtobuf, R"(syntax = "proto3"; message A { int64 n = 1; })");
+  Values values;
+  for (int n = 1; n <= 1100; ++n) values.push_back(value(1, fmt::format("{{'n':{}}}", n)).erase(5, 1));
+  EXPECT_EQ(written(values).back(), "{'n':1100}");
+  EXPECT_EQ(made_.unparsed, 0);
+}
+
+TEST_F(HourlyColumns, ANameMeansTheSameTypeAsForTheDecoder) {
+  const std::string inner = record_of("x.A", "{'name':'c','type':['null','A']}");
+  catalog_.add(
+      1, schema::Type::kAvro,
+      in_json(record_of(
+          "Top", "{'name':'a','type':{'type':'enum','name':'A','symbols':['p','q']}},{'name':'b','type':" +
+                     inner + "}")));
+  EXPECT_THAT(written({value(1, "{'a':'p','b':{'c':'q'}}")}),
+              testing::ElementsAre("{'a':'p','b':{'c':'q'}}"));
+}
+
+// Returns the fields f0, f1 and so on. Only the first one has the type `first`.
+std::string numbered_fields(int count, const std::string& first, const std::string& others) {
+  std::string fields = "{'name':'f0','type':" + first + "}";
+  for (int i = 1; i < count; ++i) fields += fmt::format(",{{'name':'f{}','type':{}}}", i, others);
+  return fields;
+}
+
+TEST_F(HourlyColumns, AValueThatWouldGrowAThousandfoldIsUnparsed) {
+  const std::string symbol(100'000, 's'), wide = record_of("Wide", numbered_fields(5000, "'int'", "'int'"));
+  add(1, "{'name':'a','type':{'type':'array','items':['null'," + wide + "]}}");
+  add(2,
+      "{'name':'e','type':{'type':'array','items':{'type':'enum','name':'E','symbols':['" + symbol + "']}}}");
+  const std::string items = "\xd0\x0f" + std::string(1001, '\0');  // 1,000 zeros, and the end
+  ASSERT_TRUE(
+      write_values({value(1, "{'a':[]}").substr(0, 5) + items, value(2, "{'e':[]}").substr(0, 5) + items,
+                    value(1, "{'a':[null,null]}"), value(2, "{'e':['" + symbol + "']}")}));
+  EXPECT_EQ(made_.unparsed, 2);
+}
+
+TEST_F(HourlyColumns, LongNamesAreNotCopiedForEachColumn) {
+  const std::string wide = record_of("Wide", numbered_fields(1000, "'int'", "'int'"));
+  add(1, "{'name':'" + std::string(100'000, 'n') + "','type':['null'," + wide + "]}");
+  ASSERT_TRUE(write_values({value(1, "{}")}));
+  EXPECT_THAT(warnings_, testing::ElementsAre(testing::EndsWith("such long paths")));
+}
+
+TEST_F(HourlyColumns, AChainOfNamedRecordsCannotFillTheStack) {
+  std::string fields = "{'name':'f','type':" + record_of("R0", "{'name':'n','type':'int'}") + "}";
+  for (int i = 1; i < 1100; ++i)
+    fields +=
+        fmt::format(",{{'name':'f{}','type':['null',{}]}}", i,
+                    record_of(fmt::format("R{}", i), fmt::format("{{'name':'r','type':'R{}'}}", i - 1)));
+  add(1, fields);
+  ASSERT_TRUE(write_values({value(1, "{'f':{'n':1}}")}));
+  EXPECT_THAT(warnings_, testing::ElementsAre(testing::EndsWith("more than 1000 levels")));
 }
 
 }  // namespace

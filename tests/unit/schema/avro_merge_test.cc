@@ -2,6 +2,7 @@
 #include <simdjson.h>
 
 #include "avro_samples.h"
+#include "tributary/formats/json_encoder.h"
 #include "tributary/formats/merged_columns.h"
 
 namespace tributary::schema::avro_samples {
@@ -54,6 +55,45 @@ TEST(AvroMerge, RandomSchemasKeepTheirValuesInMergedColumns) {
     }
   }
   EXPECT_EQ(converted, 3000);
+}
+
+// The second schema has one record where the first has a thousand different ones.
+std::string refusal_of_spread(const std::string& fields) {
+  std::string many = "{'name':'f','type':" + record_of("R", "") + "}",
+              one = "{'name':'f','type':" + record_of("R", fields) + "}";
+  for (int i = 0; i < 1000; ++i) {
+    many += fmt::format(",{{'name':'f{}','type':{}}}", i, record_of(fmt::format("R{}", i), ""));
+    one += fmt::format(",{{'name':'f{}','type':'R'}}", i);
+  }
+  const auto source = [](const std::string& all) {
+    return std::make_shared<formats::ValueSchema>(
+        formats::ValueSchema::read_rows(in_json(record_of("Top", all))).value());
+  };
+  const auto columns = formats::MergedColumns()
+                           .with(source(many))
+                           ->with(source(one))
+                           .and_then(&formats::MergedColumns::schema);
+  return columns ? "accepted" : columns.error().message;
+}
+
+TEST(AvroMerge, APartThatIsUsedInManyPlacesCannotFillTheMemory) {
+  const std::string name(100'000, 'n');
+  EXPECT_EQ(refusal_of_spread("{'name':'n','type':'int'}"), "accepted");
+  EXPECT_THAT(refusal_of_spread("{'name':'" + name + "','type':'int'}"),
+              testing::HasSubstr("too many types"));
+  EXPECT_THAT(refusal_of_spread("{'name':'n','type':" + record_of(name, "") + "}"),
+              testing::HasSubstr("4194304 bytes"));
+}
+
+TEST(AvroMerge, MissingFieldsCannotFillTheMemory) {
+  const std::string item =
+      record_of("Item", "{'name':'s','type':'string','default':'" + std::string(100'000, 's') + "'}");
+  const auto columns = formats::ValueSchema::read_rows(
+      in_json(record_of("Top", "{'name':'a','type':{'type':'array','items':" + item + "}}")));
+  const std::string json =
+      fmt::format(R"({{"a":[{}]}})", fmt::join(std::vector<std::string>(1000, "{}"), ","));
+  std::vector<uint8_t> row;
+  EXPECT_FALSE(formats::JsonEncoder().encode(as_bytes(json), columns.value(), row));
 }
 
 }  // namespace

@@ -89,6 +89,29 @@ TEST(AvroValues, BadDataIsRefusedWithItsPlace) {
               HasSubstr("more than 200 levels"));
 }
 
+TEST(AvroValues, AFewBytesDoNotBecomeMegabytes) {
+  const std::string text(100'000, 'n');
+  const auto array_of = [](const std::string& field) {
+    return "{'type':'array','items':" + record_of("A", field) + "}";
+  };
+  std::string json;
+  EXPECT_FALSE(avro_of(array_of("{'name':'" + text + "','type':'null'}"))->to_json(longs({100, 0}), json));
+  EXPECT_THAT(round_trip(array_of("{'name':'a','type':'string','default':'" + text + "'}"),
+                         fmt::format("[{}]", fmt::join(std::vector<std::string>(50, "{}"), ",")))
+                  .substr(0, 100),
+              HasSubstr("too many steps, levels or bytes"));
+}
+
+TEST(AvroValues, BranchesThatArePassedOverCountAsSteps) {
+  std::string branches = "'null'";
+  for (int i = 0; i < 3000; ++i)
+    branches += ',' + record_of(fmt::format("R{}", i), "{'name':'a','type':'null'}");
+  EXPECT_THAT(round_trip("{'type':'array','items':[" + branches + "]}",
+                         fmt::format("[{}]", fmt::join(std::vector<std::string>(1000, "{}"), ",")))
+                  .substr(0, 100),
+              HasSubstr("too many steps"));
+}
+
 // Expects that the seeker finds `json` at `path`, and all that it contains below.
 void expect_found(const Schema& schema, ByteView data, std::vector<std::string> path,
                   simdjson::dom::element json) {

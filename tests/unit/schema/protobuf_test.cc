@@ -272,5 +272,20 @@ TEST(Protobuf, HasColumnsThatTakeItsJson) {
   EXPECT_EQ(schema->columns(third).error().message, "E cannot become columns: it has no fields");
 }
 
+TEST(Protobuf, AFewBytesDoNotBecomeMegabytes) {
+  std::string fields;
+  for (int i = 2; i < 1000; ++i) fields += fmt::format("int32 {}{} = {};", std::string(100, 'n'), i, i);
+  const SchemaPtr schema = proto3("message A { repeated A a = 1; " + fields + "}");
+  EXPECT_THAT(decoded(schema, "00" + times(100, "0a00")).substr(0, 200), HasSubstr("too large to decode"));
+}
+
+TEST(Protobuf, ADurationThatCannotBeReadIsNotWritten) {
+  const SchemaPtr schema =
+      proto3("import 'google/protobuf/duration.proto'; message A { google.protobuf.Duration d = 1; }");
+  EXPECT_EQ(encoded(schema, R"({"d":"1.000000001s"})"), "000a0408011001");
+  for (const char* json : {R"({"d":"999999999999s"})", R"({"d":"1.0000000001s"})"})
+    EXPECT_THAT(encoded(schema, json), HasSubstr("no valid Duration"));
+}
+
 }  // namespace
 }  // namespace tributary::schema::protobuf_test

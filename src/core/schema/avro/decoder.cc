@@ -14,19 +14,20 @@ bool has_parts(const Node& type) {
 
 class JsonWriter {
  public:
-  JsonWriter(ByteView data, std::string& out) : in_(data), out_(out), begin_(out.size()) {}
+  JsonWriter(ByteView data, std::string& out)
+      : in_(data), out_(out), begin_(out.size()), longest_(longest_json(data.size())) {}
 
   Status write(const Node& root) {
     if (put(&root, 0) && in_.ends()) return {};
     const bool is_too_large = is_full();
     out_.resize(begin_);
     if (is_too_large)
-      return fail(Errc::kTooLarge, fmt::format("the record has more than {} bytes as JSON", kLongestJson));
+      return fail(Errc::kTooLarge, fmt::format("the record has more than {} bytes as JSON", longest_));
     return fail(Errc::kCorruption, fmt::format("{:.500}: {}", path_.empty() ? "/" : path_, in_.fault()));
   }
 
  private:
-  bool is_full() const { return out_.size() - begin_ > kLongestJson; }
+  bool is_full() const { return out_.size() - begin_ > longest_; }
 
   bool put(const Node* type, size_t depth) {
     if (!in_.take_branch(type)) return false;
@@ -77,7 +78,7 @@ class JsonWriter {
 
   Input in_;
   std::string& out_;
-  const size_t begin_;
+  const size_t begin_, longest_;
   std::string path_;  // of the fault
 };
 
@@ -102,8 +103,7 @@ bool skip_parts(Input& in, const Node& type, size_t depth) {
 }
 
 // Moves to the part of a value that `step` names, and returns its type. Returns null if there is none.
-const Node* move_to(Input& in, const Node& type, const std::string& step,
-                    std::forward_list<std::string>& texts) {
+const Node* move_to(Input& in, const Node& type, const std::string& step) {
   if (type.items == nullptr) {
     for (const Field& field : type.fields) {
       if (field.name == step) return field.type;
@@ -119,6 +119,7 @@ const Node* move_to(Input& in, const Node& type, const std::string& step,
   bool is_found = false;
   in.take_items([&] {
     std::string_view key;
+    std::forward_list<std::string> texts;
     is_found = before ? (*before)-- == 0 : in.take_sized(key) && as_utf8(key, texts) == step;
     return !is_found && skip(in, type.items, 0);
   });
@@ -139,7 +140,7 @@ FieldValue FieldSeeker::seek(ByteView data, std::span<const std::string> path,
   Input in(data);
   const Node* type = &root_;
   for (const std::string& step : path) {
-    type = in.take_branch(type) ? move_to(in, *type, step, texts) : nullptr;
+    type = in.take_branch(type) ? move_to(in, *type, step) : nullptr;
     if (type == nullptr) return {};
   }
   Scalar value;

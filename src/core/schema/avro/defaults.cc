@@ -74,9 +74,11 @@ class DefaultCheck {
     if (is_circular_) return false;
     steps_left_ -= std::ssize(record.fields) + std::ssize(object.parts);
     std::vector<const JsonTree*> members(record.fields.size());
-    for (const JsonTree& member : object.parts)
+    for (const JsonTree& member : object.parts) {
+      steps_left_ -= std::ssize(member.key) / 64;
       if (const auto place = record.places.find(member.key); place != record.places.end())
         members[place->second] = &member;
+    }
     for (size_t i = 0; i < members.size(); ++i) {
       const Field& field = record.fields[i];
       if (!(members[i] != nullptr ? fits(*field.type, *members[i], depth) : fits(field, depth))) return false;

@@ -45,13 +45,16 @@ class BinaryWriter {
  public:
   // Unions within unions can take exponential time, and so can defaults within defaults.
   BinaryWriter(size_t text_size, std::vector<uint8_t>& out)
-      : steps_left_(1'000'000 + 100 * static_cast<int64_t>(text_size)), out_(out) {}
+      : steps_left_(1'000'000 + 100 * static_cast<int64_t>(text_size)),
+        longest_(out.size() + longest_json(text_size)),
+        out_(out) {}
 
   Status write(const Node& root, const JsonTree& json) {
     const size_t before = out_.size();
     if (put(root, json)) return {};
     out_.resize(before);
-    if (steps_left_ < 0) return fail(Errc::kTooLarge, "the value takes too many steps or levels to encode");
+    if (steps_left_ < 0)
+      return fail(Errc::kTooLarge, "the value takes too many steps, levels or bytes to encode");
     return fail(Errc::kInvalidArgument, fmt::format("{:.500}: {}", path_.empty() ? "/" : path_, reason()));
   }
 
@@ -83,7 +86,7 @@ class BinaryWriter {
   }
 
   bool put(const Node& type, const JsonTree& json) {
-    if (depth_ > kDeepestValue) steps_left_ = 0;
+    if (depth_ > kDeepestValue || out_.size() > longest_) steps_left_ = 0;
     steps_left_ -= 1 + std::ssize(json.text) / 8;
     if (steps_left_ < 0) return false;
     if (type.kind == Kind::kUnion) return put_union(type, json);
@@ -188,6 +191,7 @@ class BinaryWriter {
     steps_left_ -= std::ssize(record.fields) + std::ssize(json.parts);
     std::vector<const JsonTree*> members(record.fields.size());
     for (const JsonTree& member : json.parts) {
+      steps_left_ -= std::ssize(member.key) / 64;
       if (const auto place = record.places.find(member.key); place != record.places.end()) {
         members[place->second] = &member;
       } else if (defaults_ == 0) {
@@ -222,7 +226,7 @@ class BinaryWriter {
   bool put_union(const Node& type, const JsonTree& json) {
     std::pair<std::string, Fault> deepest{"", {Fault::Is::kMisfit, &type, &json}};  // it tells the most
     for (const Change change : {Change::kNone, Change::kSmall, Change::kLarge}) {
-      for (size_t i = 0; i < type.branches.size() && steps_left_ >= 0; ++i) {
+      for (size_t i = 0; i < type.branches.size() && --steps_left_ >= 0; ++i) {
         if ((defaults_ > 0 ? Change::kNone : change_by(*type.branches[i], json)) != change) continue;
         if (put_branch(type, i, json)) return true;
         if (path_.size() > deepest.first.size()) deepest = {path_, fault_};
@@ -236,6 +240,7 @@ class BinaryWriter {
   }
 
   int64_t steps_left_;
+  const size_t longest_;
   std::vector<uint8_t>& out_;
   size_t depth_ = 0;
   int defaults_ = 0;  // how many of them contain the current value

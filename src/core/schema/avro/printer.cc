@@ -58,15 +58,21 @@ class TypePrinter {
     out_ += ']';
   }
 
+  // Readers differ in what a name without a dot means. The columns must be exactly the decoder's types,
+  // because their values are not checked again.
+  std::string full_name(const Name& name) const {
+    return style_ == Style::kColumns ? name.space + '.' + name.simple : name.full();
+  }
+
   void put_reference(const Name& name, const std::string& space) {
     const bool is_short =
         style_ == Style::kJava && name.space == space && std::ranges::count(kKindNames, name.simple) == 0;
-    append_string(is_short ? name.simple : name.full(), out_);
+    append_string(is_short ? name.simple : full_name(name), out_);
   }
 
   void put_definition(const Node& node, const std::string& space) {
     const Name& name = node.name;
-    put_member("name", style_ == Style::kJava ? name.simple : name.full());
+    put_member("name", style_ == Style::kJava ? name.simple : full_name(name));
     if (name.space != space && (style_ == Style::kJava || name.space.empty()))
       put_member("namespace", name.space);
     if (node.doc && style_ != Style::kColumns) put_member("doc", *node.doc);

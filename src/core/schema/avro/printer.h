@@ -7,7 +7,7 @@ namespace tributary::schema::avro {
 enum class Style : uint8_t {
   kJava,        // as Schema.toString() of Apache Avro's Java library
   kNormalized,  // with full names, and with properties and aliases sorted
-  kColumns,     // with full names, and only what says how data is to be read
+  kColumns,     // with a dot in each name, and only what says how data is to be read
 };
 
 // A named type is defined where it is first used, unless it is among `known`.

@@ -6,7 +6,7 @@ namespace {
 
 // A part that has no fixed shape, or is beyond these limits, is one column with its JSON text.
 constexpr size_t kMostColumns = 2000, kDeepestColumn = 32;
-constexpr std::string_view kJsonTextColumn = R"({"type":"string","jsonForm":"text"})";  // formats/json_form.h
+constexpr std::string_view kJsonTextColumn = R"({"type":"string","jsonForm":"text"})";
 
 std::string_view scalar_column(const Field& field) {
   switch (field.cpp_type()) {

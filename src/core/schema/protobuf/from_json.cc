@@ -99,6 +99,16 @@ int field_of_value(const Json& json) {
   return json.is_number() ? 1 : 0;
 }
 
+// The library checks neither the range nor the number of digits.
+bool read_duration(const std::string& text, pb::Duration* span) {
+  using pb::util::TimeUtil;
+  constexpr size_t kLongestFraction = std::string_view(".123456789s").size();
+  const size_t point = text.find('.');
+  return (point == std::string::npos || text.size() - point <= kLongestFraction) &&
+         TimeUtil::FromString(text, span) && span->seconds() >= TimeUtil::kDurationMinSeconds &&
+         span->seconds() <= TimeUtil::kDurationMaxSeconds;
+}
+
 void put_bytes_field(int32_t number, std::string_view bytes, std::string& out) {
   put_tag(number, Wire::kBytes, out);
   put_varint(bytes.size(), out);
@@ -256,7 +266,7 @@ class RecordWriter {
       case Message::WELLKNOWNTYPE_TIMESTAMP:
         return put_parsed(pb::Timestamp(), &pb::util::TimeUtil::FromString);
       case Message::WELLKNOWNTYPE_DURATION:
-        return put_parsed(pb::Duration(), &pb::util::TimeUtil::FromString);
+        return put_parsed(pb::Duration(), &read_duration);
       case Message::WELLKNOWNTYPE_FIELDMASK:
         return put_parsed(pb::FieldMask(), [](const std::string& paths, pb::FieldMask* mask) {
           return pb::util::FieldMaskUtil::FromJsonString(paths, mask);

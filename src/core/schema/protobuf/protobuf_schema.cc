@@ -72,6 +72,11 @@ class ProtobufSchema final : public Schema {
     return columns_of(*message);
   }
 
+  std::string_view message_of(ByteView data) const override {
+    const auto message = take_message(data);
+    return message ? (*message)->full_name() : std::string_view();
+  }
+
  private:
   // KafkaJS writes no indexes, and means the first message. Its data begins with a tag, which as a count
   // would be at least 4.

@@ -13,8 +13,6 @@ namespace {
 
 using pb::util::TimeUtil;
 
-constexpr size_t kMostVisits = 1 << 25;  // of declared fields: those that are absent cost time, too
-
 std::optional<std::string> special_text(const pb::Timestamp& time) {
   const bool is_valid = time.seconds() >= TimeUtil::kTimestampMinSeconds &&
                         time.seconds() <= TimeUtil::kTimestampMaxSeconds && time.nanos() >= 0 &&
@@ -39,8 +37,8 @@ std::optional<std::string> special_text(const pb::FieldMask& mask) {
 // writes them in the order of the declarations. Functions return false after fault().
 class RecordReader {
  public:
-  RecordReader(const pb::DescriptorPool& pool, std::string& out)
-      : pool_(pool), out_(out), longest_(out.size() + kLongestJson) {}
+  RecordReader(const pb::DescriptorPool& pool, size_t limit, std::string& out)
+      : pool_(pool), out_(out), begin_(out.size()), limit_(limit) {}
 
   Status read(const Message& type, ByteView bytes) {
     values_.reserve(32);
@@ -70,11 +68,10 @@ class RecordReader {
     return false;
   }
   bool has_room() {
-    return (out_.size() <= longest_ && visits_ <= kMostVisits) ||
-           fault(
-               fmt::format("the record is too large to decode: the limits are {} bytes of JSON and {} fields",
-                           kLongestJson, kMostVisits),
-               Errc::kTooLarge);
+    return std::max(out_.size() - begin_, visits_) <= limit_ ||
+           fault(fmt::format("the record is too large to decode: it has more than {} fields or bytes of JSON",
+                             limit_),
+                 Errc::kTooLarge);
   }
 
   static std::pair<int, size_t> place_of(const Value& value) {
@@ -323,9 +320,10 @@ class RecordReader {
 
   const pb::DescriptorPool& pool_;
   std::string& out_;
-  const size_t longest_;
+  const size_t begin_, limit_;
   std::vector<Value> values_;  // of all open messages
-  size_t depth_ = 0, visits_ = 0;
+  size_t depth_ = 0;
+  size_t visits_ = 0;  // of declared fields: those that are absent cost time, too
   Errc code_ = Errc::kCorruption;
   std::string fault_, path_;
 };
@@ -355,7 +353,7 @@ Wire wire_of(const Field& field) {
 
 Status message_to_json(const pb::DescriptorPool& pool, const Message& type, ByteView bytes,
                        std::string& out) {
-  return RecordReader(pool, out).read(type, bytes);
+  return RecordReader(pool, longest_json(bytes.size()), out).read(type, bytes);
 }
 
 }  // namespace tributary::schema::protobuf
