@@ -74,6 +74,7 @@ struct Routes {
   HttpServer::Guard guard = [](HttpRequest&) { return std::nullopt; };
   std::shared_ptr<const transport::TlsServer> tls;
   HttpServer::HandshakeFailed on_failed_handshake;
+  std::array<char, 16 * 1024> scratch{};  // for the reads of all sessions
 };
 
 HttpRequest to_request(const http::request<http::string_body>& request) {
@@ -115,7 +116,7 @@ class Session : public std::enable_shared_from_this<Session> {
   using List = std::list<Session*>;
 
   Session(tcp::socket socket, Routes& routes, List& waiting)
-      : socket_(std::move(socket)), deadline_(socket_.get_executor()), routes_(routes), waiting_(waiting) {
+      : socket_(std::move(socket)), timer_(socket_.get_executor()), routes_(routes), waiting_(waiting) {
     error_code ignored;
     socket_.non_blocking(true, ignored);
     socket_.set_option(tcp::no_delay(true), ignored);
@@ -128,6 +129,7 @@ class Session : public std::enable_shared_from_this<Session> {
 
   void begin() {
     start_deadline();
+    watch_deadline();
     shake_hands();
   }
 
@@ -140,6 +142,7 @@ class Session : public std::enable_shared_from_this<Session> {
 
  private:
   using Step = void (Session::*)();
+  using Clock = std::chrono::steady_clock;
 
   void when(tcp::socket::wait_type event, Step step) {
     socket_.async_wait(event, [self = shared_from_this(), step](error_code error) {
@@ -157,9 +160,15 @@ class Session : public std::enable_shared_from_this<Session> {
   void start_deadline() {
     stop_deadline();
     place_ = waiting_.insert(waiting_.end(), this);
-    deadline_.expires_after(kPeerTimeout);
-    deadline_.async_wait([session = weak_from_this()](error_code error) {
-      if (const auto self = session.lock(); self && !error && self->place_) self->end();
+    deadline_ = Clock::now() + kPeerTimeout;
+  }
+
+  // A request moves the deadline twice, and to set the timer would be a system call each time.
+  void watch_deadline() {
+    if (place_ && Clock::now() >= deadline_) return end();
+    timer_.expires_at(place_ ? deadline_ : Clock::now() + kPeerTimeout);
+    timer_.async_wait([session = weak_from_this()](error_code error) {
+      if (const auto self = session.lock(); self && !error) self->watch_deadline();
     });
   }
 
@@ -187,13 +196,16 @@ class Session : public std::enable_shared_from_this<Session> {
 
   // Runs `step` when more bytes have arrived.
   void receive(Step step) {
-    std::array<char, 16 * 1024> bytes{};
-    iovec piece{bytes.data(), bytes.size()};
+    after_read_ = step;
+    transport_->has_input() ? soon(&Session::take_bytes) : when(tcp::socket::wait_read, &Session::take_bytes);
+  }
+
+  void take_bytes() {
+    iovec piece{routes_.scratch.data(), routes_.scratch.size()};
     const auto size = transport_->receive({&piece, 1}).value_or(std::nullopt);
     if (!size) return;
-    received_.append(bytes.data(), *size);
-    if (*size > 0 || transport_->has_input()) return soon(step);
-    when(tcp::socket::wait_read, step);
+    received_.append(routes_.scratch.data(), *size);
+    (this->*after_read_)();
   }
 
   void read_head() {
@@ -291,7 +303,7 @@ class Session : public std::enable_shared_from_this<Session> {
       sent_ += *size;
     }
     std::string().swap(response_);
-    soon(after_write_);
+    received_.empty() ? (this->*after_write_)() : soon(after_write_);
   }
 
   HttpResponse respond_to(const HttpRequest& asked) const {
@@ -305,7 +317,8 @@ class Session : public std::enable_shared_from_this<Session> {
 
   tcp::socket socket_;                               // only for waiting
   std::unique_ptr<transport::Transport> transport_;  // null after end()
-  boost::asio::steady_timer deadline_;
+  boost::asio::steady_timer timer_;
+  Clock::time_point deadline_;  // counts while it has a place
   Routes& routes_;
   List& waiting_;
   std::optional<List::iterator> place_;
@@ -317,7 +330,7 @@ class Session : public std::enable_shared_from_this<Session> {
   Treatment treatment_;
   std::string response_;
   size_t sent_ = 0;
-  Step after_write_ = nullptr;
+  Step after_read_ = nullptr, after_write_ = nullptr;
   bool is_half_closed_ = false;
 };
 
