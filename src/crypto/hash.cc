@@ -27,7 +27,12 @@ std::string digest(const EVP_MD* algorithm, std::string_view bytes) {
 std::string digest(Hash hash, std::string_view bytes) { return digest(algorithm_of(hash), bytes); }
 std::string sha256_hex(std::string_view bytes) { return to_hex(digest(Hash::kSha256, bytes)); }
 std::string sha1(std::string_view bytes) { return digest(EVP_sha1(), bytes); }
-std::string md5(std::string_view bytes) { return digest(EVP_md5(), bytes); }
+
+std::string md5(std::string_view bytes) {
+  // With EVP_md5(), OpenSSL searches its providers in each call.
+  static const EVP_MD* const algorithm = EVP_MD_fetch(nullptr, "MD5", nullptr);
+  return digest(algorithm != nullptr ? algorithm : EVP_md5(), bytes);
+}
 
 std::string hmac(Hash hash, std::string_view key, std::string_view bytes) {
   std::string code(size_of(hash), '\0');

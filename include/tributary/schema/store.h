@@ -12,8 +12,13 @@
 
 namespace tributary::schema {
 
+class NameIndex;
+
 class Store {
  public:
+  Store();
+  ~Store();
+
   // `link` is empty for this cluster's own topic. Fails, and changes nothing, if the record is no registry's.
   Status apply(std::string_view link, Offset offset, std::string_view key,
                std::optional<std::string_view> value);
@@ -58,8 +63,7 @@ class Store {
 
  private:
   // The views point into the versions.
-  using Place = std::pair<std::string_view, int32_t>;                        // subject and number
-  using NameKey = std::tuple<SchemaName, std::string_view, Place, int32_t>;  // with context and id
+  using Place = std::pair<std::string_view, int32_t>;  // subject and number
   using StoredPlace = std::pair<std::string, int32_t>;
   struct Displaced {
     VersionPtr version;
@@ -76,12 +80,11 @@ class Store {
   void index(const VersionPtr& version) REQUIRES(mutex_);
   void note_id(const VersionPtr& version) REQUIRES(mutex_);
   std::vector<VersionPtr> versions_of(std::string_view subject) const REQUIRES(mutex_);
-  std::vector<VersionPtr> first_in_each_context(const SchemaName& name) const REQUIRES(mutex_);
 
   mutable Mutex mutex_;
   EntryReader reader_ GUARDED_BY(mutex_);
   std::map<Place, VersionPtr> versions_ GUARDED_BY(mutex_);
-  std::map<NameKey, VersionPtr> by_name_ GUARDED_BY(mutex_);
+  std::unique_ptr<NameIndex> by_name_ GUARDED_BY(mutex_);
   std::map<StoredPlace, std::set<VersionPtr>> referrers_ GUARDED_BY(mutex_);
   std::multimap<Place, Displaced> displaced_ GUARDED_BY(mutex_);
   std::map<std::string, Config, std::less<>> configs_ GUARDED_BY(mutex_);

@@ -2,15 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "store/name_index.h"
 #include "tributary/schema/names.h"
 
 namespace tributary::schema {
 namespace {
-
-auto name_key(const SchemaName& name, const Version& version) {
-  return std::tuple(name, context_of(version.subject),
-                    std::pair(std::string_view(version.subject), version.number), version.id);
-}
 
 size_t stored_size(const Version& version) {
   constexpr size_t kInIndexes = 800;
@@ -36,6 +32,9 @@ std::string cluster_of(const Version& version) {
 }
 
 }  // namespace
+
+Store::Store() : by_name_(std::make_unique<NameIndex>()) {}
+Store::~Store() = default;
 
 Status Store::apply(std::string_view link, Offset offset, std::string_view key,
                     std::optional<std::string_view> value) {
@@ -130,8 +129,7 @@ void Store::add(const VersionPtr& version) {
 
 void Store::remove(const VersionPtr& version) {
   versions_.erase({version->subject, version->number});
-  by_name_.erase(name_key(version->id, *version));
-  by_name_.erase(name_key(version->guid, *version));
+  by_name_->remove(version);
   for (const Reference& reference : version->definition->references) {
     const auto known = referrers_.find({version->subject_of(reference), reference.version});
     if (known != referrers_.end() && known->second.erase(version) > 0 && known->second.empty())
@@ -151,10 +149,7 @@ void Store::displace(const VersionPtr& version, Offset offset) {
 }
 
 void Store::index(const VersionPtr& version) {
-  for (const SchemaName& name : {SchemaName(version->id), SchemaName(version->guid)}) {
-    const auto [at, is_new] = by_name_.emplace(name_key(name, *version), version);
-    if (!is_new) by_name_.emplace_hint(by_name_.erase(at), name_key(name, *version), version);
-  }
+  by_name_->add(version);
   totals_.bytes += stored_size(*version);
 }
 
@@ -165,7 +160,7 @@ void Store::note_id(const VersionPtr& version) {
   const auto is_main_context = [](const Version& one) {
     return linked_subject(one.link, split_subject(one.subject).name) == one.subject;
   };
-  for (const VersionPtr& other : first_in_each_context(version->id)) {
+  for (const VersionPtr& other : by_name_->first_in_each_context(version->id)) {
     if (other->guid == version->guid) continue;
     const bool is_rival =
         !version->link.empty() && context_of(other->subject) == context_of(version->subject);
@@ -218,20 +213,9 @@ std::vector<VersionPtr> Store::referrers(const Version& version) const {
   return all;
 }
 
-std::vector<VersionPtr> Store::first_in_each_context(const SchemaName& name) const {
-  std::vector<VersionPtr> found;
-  for (auto at = by_name_.lower_bound({name, {}, {}, 0});
-       at != by_name_.end() && std::get<0>(at->first) == name;) {
-    found.push_back(at->second);
-    const std::string next_context = std::string(std::get<1>(at->first)) + '\0';
-    at = by_name_.lower_bound({name, next_context, {}, 0});
-  }
-  return found;
-}
-
 std::vector<VersionPtr> Store::in_each_context(const SchemaName& name) const {
   const Lock lock(mutex_);
-  std::vector<VersionPtr> found = first_in_each_context(name);
+  std::vector<VersionPtr> found = by_name_->first_in_each_context(name);
   for (auto [rival, end] = rivals_.equal_range(name); rival != end; ++rival) found.push_back(rival->second);
   return found;
 }
@@ -239,21 +223,12 @@ std::vector<VersionPtr> Store::in_each_context(const SchemaName& name) const {
 std::vector<VersionPtr> Store::in_context(const SchemaName& name, std::string_view context,
                                           size_t most) const {
   const Lock lock(mutex_);
-  std::vector<VersionPtr> found;
-  for (auto at = by_name_.lower_bound({name, context, {}, 0}); at != by_name_.end() && found.size() < most;
-       ++at) {
-    if (std::get<0>(at->first) != name || std::get<1>(at->first) != context) break;
-    found.push_back(at->second);
-  }
-  return found;
+  return by_name_->in_context(name, context, most);
 }
 
 VersionPtr Store::in_subject(const SchemaName& name, std::string_view subject) const {
   const Lock lock(mutex_);
-  const auto after = by_name_.upper_bound({name, context_of(subject), {subject, INT32_MAX}, INT32_MAX});
-  if (after == by_name_.begin()) return nullptr;
-  const auto& [key, version] = *std::prev(after);
-  return std::get<0>(key) == name && version->subject == subject ? version : nullptr;
+  return by_name_->last_in_subject(name, subject);
 }
 
 std::vector<Store::Subject> Store::subjects(std::string_view prefix) const {
