@@ -34,6 +34,7 @@ class ParseCache {
 
   Result<SchemaPtr> parsed(Walk& walk, const Version& version);
   Result<std::vector<Import>> imports(Walk& walk, const Version& version);
+  std::optional<Result<SchemaPtr>> kept(const DefinitionPtr& definition);
   void keep(const DefinitionPtr& definition, const Result<SchemaPtr>& schema);
 
   Mutex mutex_;

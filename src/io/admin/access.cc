@@ -294,8 +294,8 @@ Verdict Access::judge_password(std::string_view authorization, Role needed) cons
   return judge_user(user->name, user->role, needed);
 }
 
-// Programs may use any name for this node, such as that of a load balancer. Browsers cannot hide what they
-// are.
+// Programs may use any name for this node, such as that of a load balancer. A page cannot hide its origin
+// when it asks for a change.
 Verdict Access::judge_program(const HttpRequest& request) const {
   using enum Refusal::Kind;
   if (request.method != "GET" && request.header("origin"))

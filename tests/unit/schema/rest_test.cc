@@ -154,6 +154,42 @@ TEST_F(RestTest, References_AreResolvedAndProtected) {
   EXPECT_EQ(call("DELETE /subjects/part?permanent=true"), 42206);  // the id 2 still needs it
 }
 
+TEST_F(RestTest, References_HaveTheSameLimitWhateverIsParsedAlready) {
+  const auto add_link_of_chain = [&](size_t number) {
+    Json body = record_with({}, "R" + std::to_string(number));
+    if (number > 0)
+      body["references"] = {{{"name", "before"}, {"subject", std::to_string(number - 1)}, {"version", 1}}};
+    return call.add(std::to_string(number), body);
+  };
+  for (size_t number = 0; number <= kDeepestReference; ++number)
+    ASSERT_EQ(add_link_of_chain(number), number + 1);
+  EXPECT_EQ(add_link_of_chain(kDeepestReference + 1), 42201);
+  EXPECT_TRUE(ParseCache().parsed(*call.store, *call.store->find(std::to_string(kDeepestReference), 1)));
+}
+
+TEST_F(RestTest, References_ToWhatAnotherClusterMayDelete_AreOnlyLookedUp) {
+  RegistryInMemory region;
+  region.add("part", record_with({"x"}, "Part"));
+  region.add("whole", whole_with_part(1));
+  call.copy_from("eu", region);
+  Json body = whole_with_part(1);
+  body["references"][0]["subject"] = ":.eu:part";
+  EXPECT_EQ(call.add(":.eu:whole", body), 2);
+  EXPECT_EQ(call.add("own", body), 42201);
+  EXPECT_TRUE(says("a link copies")) << call.message;
+}
+
+TEST_F(RestTest, PermanentDelete_InATopicThatWasTakenOver_FreesNoIdBelowThoseOfALink) {
+  RegistryInMemory region;
+  for (const char* name : {"a", "b"}) region.add(name, record_with({name}));
+  ASSERT_TRUE(call.append(record_of(*region.store->find("a", 1))));
+  call.copy_from("eu", region);
+  call("DELETE /subjects/a");
+  call("DELETE /subjects/a?permanent=true");
+  call.compact();  // and the link's topic is gone
+  EXPECT_GT(call.add("c", record_with({"c"})), 1);
+}
+
 TEST_F(RestTest, Modes_RefuseChangesOrTakeIds) {
   Json with_id = record_with({"x"});
   with_id["id"] = 70;
@@ -203,6 +239,27 @@ TEST_F(RestTest, Metadata_IsKeptAndInherited) {
   EXPECT_EQ(call.add("a", body), 409);
   body["metadata"] = {{"properties", {{"major", "2"}}}};
   EXPECT_EQ(call.add("a", body), 3);
+}
+
+TEST_F(RestTest, Rules_AreInheritedAlsoByASchemaThatComesBack) {
+  call.add("a", record_with({"x"}));
+  Json body = record_with({"x", "y?"});
+  body["ruleSet"] = {{"domainRules", {"encrypt"}}};
+  call.add("a", body);
+  call("DELETE /subjects/a/versions/1");
+  EXPECT_EQ(call("POST /subjects/a/versions", record_with({"x"}))["ruleSet"], body["ruleSet"]);
+}
+
+TEST_F(RestTest, Rights_ToOtherContexts_DoNotReachTheDefaultOne) {
+  call.add(":.a:part", record_with({"x"}, "Part"));
+  Json body = whole_with_part(1);
+  body["references"][0]["subject"] = ":.a:part";
+  call.add("secret", body);
+  call.rights.allows = [](Right, std::string_view subject) { return subject.starts_with(":."); };
+  EXPECT_EQ(call("PUT /mode/:.__GLOBAL:", {{"mode", "READONLY_OVERRIDE"}}), 40301);
+  EXPECT_EQ(call("PUT /contexts/.__GLOBAL/config", {{"compatibility", "NONE"}}), 40301);
+  EXPECT_EQ(call("DELETE /subjects/:.a:part"), 42206);
+  EXPECT_FALSE(says("secret")) << call.message;
 }
 
 TEST_F(RestTest, Rights_HideAndProtectSubjects) {

@@ -86,6 +86,9 @@ Answer<void> Candidate::read_references(const Json& list) {
                     "Invalid schema: the reference '{}' names version {} of the subject '{}': {}", *name,
                     wanted, target, found.error().message);
     reference.version = (*found)->number;
+    if ((*found)->link.empty()) continue;
+    reference.subject = (*found)->subject;
+    linked_reference_ = *name;
   }
   if (form_ == Form::kNormalized) std::ranges::sort(definition.references, {}, &Reference::name);
   return {};
@@ -112,9 +115,17 @@ Answer<void> Candidate::parse_text() {
 
 Answer<void> Candidate::check_valid() const { return fault_ ? invalid_schema(*fault_) : Answer<void>(); }
 
+Answer<void> Candidate::check_references_stay() const {
+  if (!linked_reference_) return {};
+  return refuse(kInvalidSchema,
+                "Invalid schema: the reference '{}' names a version that a link copies, and that its cluster "
+                "may delete or replace; register that schema under a subject of this cluster",
+                *linked_reference_);
+}
+
 void Candidate::inherit(const Definition& previous) {
-  if (!has_metadata_) definition.metadata = previous.metadata;
-  if (!has_rules_) definition.rules = previous.rules;
+  if (!std::exchange(has_metadata_, true)) definition.metadata = previous.metadata;
+  if (!std::exchange(has_rules_, true)) definition.rules = previous.rules;
 }
 
 bool Candidate::has_references_of(const Version& version) const {

@@ -15,7 +15,9 @@ class Candidate {
   Answer<std::vector<std::string>> conflicts_with(std::vector<VersionPtr> versions) const;
   // Another registry may have stored an invalid schema. It can be looked up and imported, but not added.
   Answer<void> check_valid() const;
-  // Takes over the metadata and the rules that the request leaves out.
+  // Only this cluster's own versions are kept for those that refer to them.
+  Answer<void> check_references_stay() const;
+  // Takes over the metadata and the rules that the request leaves out. From then on they count.
   void inherit(const Definition& previous);
 
   Definition definition;  // with the printed text
@@ -36,6 +38,7 @@ class Candidate {
   Form form_;
   SchemaPtr schema_;
   std::optional<Error> fault_;
+  std::optional<std::string> linked_reference_;  // its name
   bool has_metadata_ = false, has_rules_ = false;
 };
 

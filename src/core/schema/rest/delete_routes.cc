@@ -10,6 +10,10 @@ Answer<void> check_unreferenced(const Exchange& exchange, const std::vector<Vers
   for (const VersionPtr& version : doomed) {
     for (const VersionPtr& referrer : exchange.store.referrers(*version)) {
       if (leaving.contains(referrer) || (referrer->is_deleted && !is_permanent)) continue;
+      if (!exchange.rights.has(Right::kList, referrer->subject))
+        return refuse(kIsReferenced,
+                      "Version {} of '{}' is referenced by a subject that this login may not list",
+                      version->number, version->subject);
       return refuse(kIsReferenced,
                     "Version {} of '{}' is referenced by version {} of '{}'; delete that first",
                     version->number, version->subject, referrer->number, referrer->subject);
@@ -18,12 +22,15 @@ Answer<void> check_unreferenced(const Exchange& exchange, const std::vector<Vers
   return {};
 }
 
-// A topic that was taken over has no note of its highest id, which compaction would then forget.
+// A topic that was taken over has no note of its highest id, which compaction would then forget. If a link
+// has brought a higher one, that goes with the link's topic.
 void remove_for_good(Exchange& exchange, const std::vector<VersionPtr>& doomed) {
   const std::string& subject = doomed.front()->subject;
+  std::set<int32_t> ranges;
   for (const VersionPtr& version : doomed) {
-    const auto [highest, noted_in] = exchange.store.highest_id((version->id - 1) / kIdsInRange);
-    if (version->id == highest) exchange.append({highest_id_record(highest, noted_in)});
+    const int32_t range = (version->id - 1) / kIdsInRange;
+    const auto [highest, noted_in] = exchange.store.highest_id(range);
+    if (ranges.insert(range).second) exchange.append({highest_id_record(highest, noted_in)});
     exchange.append(exchange.store.tombstones({Key::Kind::kSchema, subject, version->number}));
   }
   if (exchange.store.versions(subject).size() > doomed.size()) return;

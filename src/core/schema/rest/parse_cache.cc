@@ -18,6 +18,7 @@ tl::unexpected<Error> bad_reference(const Reference& reference, std::string_view
 }  // namespace
 
 Result<SchemaPtr> ParseCache::parsed(const Store& store, const Version& version) {
+  if (auto known = kept(version.definition)) return std::move(*known);
   Walk walk{store};
   return parsed(walk, version);
 }
@@ -27,14 +28,19 @@ Result<std::vector<Import>> ParseCache::imports(const Store& store, const Versio
   return imports(walk, version);
 }
 
-// A reference that is missing may come later, so that failure is not kept.
+std::optional<Result<SchemaPtr>> ParseCache::kept(const DefinitionPtr& definition) {
+  const Lock lock(mutex_);
+  const auto known = kept_.find(definition);
+  if (known == kept_.end()) return std::nullopt;
+  return known->second.schema;
+}
+
+// It also follows the references of a kept schema, so the limits do not depend on what is kept. A reference
+// that is missing may come later, so that failure is not kept.
 Result<SchemaPtr> ParseCache::parsed(Walk& walk, const Version& version) {
   const DefinitionPtr& definition = version.definition;
-  {
-    const Lock lock(mutex_);
-    if (const auto known = kept_.find(definition); known != kept_.end()) return known->second.schema;
-  }
   TRIBUTARY_ASSIGN(std::vector<Import> resolved, imports(walk, version));
+  if (auto known = kept(definition)) return std::move(*known);
   Result<SchemaPtr> schema = parse_stored(definition->type, definition->text, std::move(resolved));
   if (!schema)
     schema =

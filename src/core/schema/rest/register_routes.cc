@@ -123,6 +123,7 @@ Answer<Json> register_version(Exchange& exchange) {
   REST_TRY(exchange.need(Right::kWrite, subject));
   REST_TRY(exchange.check_writable(subject));
   if (!is_import) REST_TRY(candidate.check_valid());
+  REST_TRY(candidate.check_references_stay());
   REST_TRY(check_room(exchange, earlier));
   if (!live.empty() && !is_import) candidate.inherit(*live.back()->definition);
   Version version{.subject = subject,

@@ -15,6 +15,8 @@ Answer<std::string> scope_of(const Exchange& exchange, Right right) {
   if (scope.size() > kLongestSetting)
     return refuse(kInvalidSubject, "A subject has at most {} bytes", kLongestSetting);
   if (right != Right::kList || !split_subject(scope).name.empty()) REST_TRY(exchange.need(right, scope));
+  if (right == Right::kConfigure && context_of(scope) == ".__GLOBAL")
+    REST_TRY(exchange.need(right, ""));  // the default context inherits from it
   return scope;
 }
 
