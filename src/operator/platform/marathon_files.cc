@@ -78,6 +78,16 @@ void add_app_ports(AppJson& app, const std::string& vip) {
   app["portDefinitions"][0]["labels"]["VIP_0"] = fmt::format("/{}:{}", vip, kClientsPort);
 }
 
+// The agents of DC/OS do not offer the registry's usual port, so only the virtual address has it.
+void add_registry_port(AppJson& app, const Cluster& cluster, const std::string& vip) {
+  constexpr int kHostPort = 9081;
+  const auto listen = std::ranges::find(cluster.settings, "schema.registry.listen", &Declaration::name);
+  if (listen == cluster.settings.end() || listen->fields.text.find("PORT_SCHEMAS") == std::string::npos)
+    return;
+  app["portDefinitions"].push_back({{"port", kHostPort}, {"name", "schemas"}, {"protocol", "tcp"}});
+  app["portDefinitions"].back()["labels"]["VIP_1"] = fmt::format("/{}:{}", vip, kSchemasPort);
+}
+
 void close_app(AppJson& app, const std::vector<Secret>& secrets) {
   app["healthChecks"][0]["protocol"] = "MESOS_HTTPS";
   app["readinessChecks"][0]["protocol"] = "HTTPS";
@@ -108,7 +118,9 @@ AppJson founding_app(const Description& description, const Cluster& cluster, con
                   cluster.name, description.name));
   add_app_option(app, "--set", fmt::format("safe.shutdown.timeout.ms={}m", kSafeStopMinutes));
   app["taskKillGracePeriodSeconds"] = 60 * kSafeStopMinutes + kHandoverSeconds;
-  add_app_ports(app, description.name + "-" + cluster.name);
+  const std::string vip = description.name + "-" + cluster.name;
+  add_app_ports(app, vip);
+  add_registry_port(app, cluster, vip);
   if (!cluster.region.empty())
     app["constraints"].push_back(AppJson::array({"@region", "IS", cluster.region}));
   app["constraints"].push_back(AppJson::array({"@zone", "GROUP_BY", std::to_string(cluster.zones.size())}));

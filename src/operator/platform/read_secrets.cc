@@ -108,6 +108,8 @@ class SecretsReader {
     if (target.schema_ids)
       source.acls.push_back(link_rule(user, {"read", "describe_configs"}, "topic",
                                       text_node(std::string(wire::kSchemasTopic), link.position)));
+    else if (source.schema_ids)  // its filters ask the source's registry, also for referenced subjects
+      source.acls.push_back(link_rule(user, {"read"}, "topic", text_node(".*", link.position), "@schema:"));
     const auto reverse = std::ranges::find(source.links, target.name, &Declaration::name);
     if (reverse != source.links.end()) add_failback_rules(user, *reverse, source);
   }

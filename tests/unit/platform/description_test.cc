@@ -56,6 +56,11 @@ TEST(Description, SchemaIds_TurnTheRegistryOnAndLetLinksReadSchemas) {
               HasSubstr("the same schema_ids"));
 }
 
+TEST(Description, LinkToAClusterWithoutRegistry_MayAskTheSourcesRegistry) {
+  EXPECT_THAT(files_of(edited(kSmall, "region: aws/eu-west-1", "schema_ids: 2"), "eu-west"),
+              testing::ContainsRegex("@schema:.*prefixed"));
+}
+
 TEST(Description, Mistakes_AreNamedWithTheirLines) {
   const std::tuple<const char*, const char*, int, const char*> mistakes[] = {
       {"from: edge", "from: [eu-wets]", 20, "did you mean \"eu-west\""},

@@ -37,6 +37,17 @@ TEST(MarathonFiles, Ports_NeverChange) {
   EXPECT_THAT(ports, testing::ElementsAre(9092, 9192, 9093, 9644, 9094, 9095));
 }
 
+TEST(MarathonFiles, Registry_GetsAPortUnlessTheSettingsNameOne) {
+  const auto last_port = [](const std::string& fields) -> nlohmann::json {
+    return marathon_json(parsed(edited(kSmall, "region: aws/eu-west-1", fields)),
+                         "eu-west")["portDefinitions"]
+        .back();
+  };
+  EXPECT_EQ(last_port("schema_ids: 1"), read_json(R"(
+    {"port": 9081, "name": "schemas", "protocol": "tcp", "labels": {"VIP_1": "/stream-eu-west:8081"}})"));
+  EXPECT_EQ(last_port("schema_ids: 1, settings: {schema.registry.listen: ':9094'}")["name"], "outside");
+}
+
 TEST(MarathonFiles, FurtherBrokers_FollowTheThreeControllers) {
   const Description description = parsed(kSmall);
   EXPECT_EQ(marathon_json(description, "groups/eu-west")["apps"].size(), 1U);

@@ -19,12 +19,25 @@ reaches it. Otherwise a broken file would stop every broker whose container rest
 {{- end }}
 {{- end }}
 
-{{/* The cluster's id and the brokers' SCRAM login, as the last file that has them says. Either may be empty, or have variables. */}}
-{{- define "tributary.identity" -}}
+{{/* The settings of the brokers, as the last file that has them says. */}}
+{{- define "tributary.settings" -}}
 {{- $settings := dict }}
 {{- range $name, $text := merge (dict "role" "broker") (pick . "Values" "Release" "Files") | include "tributary.files" | fromJson }}
 {{- if hasSuffix ".yaml" $name }}{{ include "tributary.flatten" (list "" (omit (fromYaml $text) "topics" "users") $settings) }}{{ end }}
 {{- end }}
+{{- toJson $settings }}
+{{- end }}
+
+{{/* Empty if the schema registry is off. Of a variable, its default counts. */}}
+{{- define "tributary.registryPort" -}}
+{{- with get (include "tributary.settings" . | fromJson) "schema.registry.listen" }}
+{{- regexFind "[:-][0-9]+}?$" . | trimAll ":-}" | default "8081" }}
+{{- end }}
+{{- end }}
+
+{{/* The cluster's id and the brokers' SCRAM login. Either may be empty, or have variables. */}}
+{{- define "tributary.identity" -}}
+{{- $settings := include "tributary.settings" . | fromJson }}
 {{- $login := "listener.name.internal.scram-sha-512.sasl.jaas.config" }}
 {{- $isUsed := and .Values.security.enabled (eq (get $settings "sasl.mechanism.inter.broker.protocol") "SCRAM-SHA-512")
                    (not (hasKey $settings (print $login "_file"))) }}

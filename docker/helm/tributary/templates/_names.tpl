@@ -80,8 +80,3 @@ controller: 9093
 {{- $external := first . }}{{ $id := last . }}
 {{- if lt $id (len $external.hosts) }}{{ index $external.hosts $id }}{{ else }}{{ replace "{id}" (toString $id) $external.host }}{{ end }}
 {{- end }}
-
-{{/* Not empty if the files or the config turn the schema registry on. */}}
-{{- define "tributary.hasRegistry" -}}
-{{- if regexMatch "schema\\W+registry" (toJson (list .Values.files .Values.config)) }}yes{{ end }}
-{{- end }}

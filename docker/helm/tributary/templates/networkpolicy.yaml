@@ -8,7 +8,7 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - from: [{podSelector: {{ $release }}}]
-    - ports: [{port: 9092}{{ if include "tributary.hasRegistry" . }}, {port: 8081}{{ end }}]
+    - ports: [{port: 9092}{{ with include "tributary.registryPort" . }}, {port: {{ . }}}{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from: {{ toJson . }}
       {{- end }}

@@ -10,7 +10,7 @@ kind: Service
     fixed.tributary/cluster.id: {{ (include "tributary.identity" . | fromJson).id | quote }}
 spec:
   selector: {{- include "tributary.selector" (dict "Release" .Release "role" "broker") | nindent 4 }}
-  ports: [{name: clients, port: 9092}{{ if include "tributary.hasRegistry" . }}, {name: schemas, port: 8081}{{ end }}]
+  ports: [{name: clients, port: 9092}{{ with include "tributary.registryPort" . }}, {name: schemas, port: {{ . }}}{{ end }}]
 {{- range include "tributary.sets" . | fromYamlArray }}
 {{- $set := merge . (pick $ "Values" "Release" "Chart") }}
 ---
