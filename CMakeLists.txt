@@ -52,7 +52,7 @@ tributary_room(io/http COLD LINKS tributary_base curl nlohmann_json::nlohmann_js
 tributary_room(io/admin COLD LINKS tributary_transport tributary_http tributary_asio prometheus-cpp-core)
 tributary_room(io/sasl COLD LINKS tributary_config tributary_security tributary_crypto tributary_http gssapi_krb5 krb5)
 tributary_room(io/client LINKS tributary_transport tributary_sasl)
-tributary_room(io/registry COLD ALONE through_brokers LINKS tributary_client tributary_schema)
+tributary_room(io/registry COLD ALONE remote_schemas through_brokers LINKS tributary_client tributary_schema)
 tributary_room(io/net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 
 tributary_room(stores/cloud COLD LINKS tributary_http tributary_crypto nlohmann_json::nlohmann_json)

@@ -1,6 +1,6 @@
 // What the port of the schema registry asks a broker.
 #include "broker_impl.h"
-#include "schemas/subject_rights.h"
+#include "tributary/registry/subject_rights.h"
 
 namespace tributary::broker {
 namespace {
@@ -20,12 +20,13 @@ class PortRights final : public schema::Rights {
   }
   std::string deny(schema::Right right, std::string_view subject) const override {
     return by_rules_ ? by_rules_->deny(right, subject)
-                     : "Changes need a login with the role operate; see admin.users.operate";
+                     : "Changes need a login of schema.registry.users or admin.users.operate, or "
+                       "schema.registry.anonymous.role=operate";
   }
 
  private:
   const bool may_operate_;
-  std::optional<SubjectRights> by_rules_;
+  std::optional<registry::SubjectRights> by_rules_;
 };
 
 }  // namespace

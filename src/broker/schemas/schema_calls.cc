@@ -1,7 +1,7 @@
 #include "schemas/schema_calls.h"
 
-#include "schemas/subject_rights.h"
 #include "shard/shard.h"
+#include "tributary/registry/subject_rights.h"
 #include "tributary/registry/through_brokers.h"
 #include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/own_tags.h"
@@ -14,7 +14,7 @@ schema::Reply call_as(SchemaService& service, const security::Caller& caller, co
   const Access access = service.node.has_authorizer ? Access(*service.node.access_control, &image, caller,
                                                              wire::ApiKey::kDescribeConfigs)
                                                     : Access();
-  const SubjectRights rights([&](AclOperation operation, std::string_view topic, bool is_asked) {
+  const registry::SubjectRights rights([&](AclOperation operation, std::string_view topic, bool is_asked) {
     return is_asked ? access.authorize(operation, AclResource::topic(topic))
                     : access.allows(operation, AclResource::topic(topic));
   });

@@ -5,7 +5,9 @@
 #include "tributary/client/kafka_error.h"
 #include "tributary/registry/registry.h"
 #include "tributary/registry/remote_schemas.h"
+#include "tributary/registry/through_brokers.h"
 #include "tributary/schema/names.h"
+#include "tributary/wire/messages/metadata.h"
 #include "tributary/wire/schema_topics.h"
 
 namespace tributary::broker {
@@ -16,6 +18,35 @@ constexpr std::chrono::seconds kSourceSchemasTimeout{5};
 constexpr std::chrono::minutes kRepliesLast{1};
 constexpr size_t kMostReplies = 100'000, kMostWanted = 100;
 constexpr std::string_view kSchemasDenied = "link_schemas_denied";
+
+// A login may describe the topic, and yet not read it. Old brokers do not tell.
+Result<bool> is_denied_schemas(client::Cluster& source) {
+  constexpr int32_t kNotTold = INT32_MIN, kRead = 1 << static_cast<int>(security::AclOperation::kRead);
+  wire::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  request.include_topic_authorized_operations = true;
+  request.topics.emplace().emplace_back().name = wire::kSchemasTopic;
+  TRIBUTARY_ASSIGN(const auto answer, source.ask<wire::MetadataResponse>(client::kAnyBroker, request));
+  return std::ranges::any_of(answer->topics, [](const auto& topic) {
+    const int32_t allowed = topic.topic_authorized_operations;
+    return topic.error_code == wire::ErrorCode::kTopicAuthorizationFailed ||
+           (topic.error_code == wire::ErrorCode::kNone && allowed != kNotTold && (allowed & kRead) == 0);
+  });
+}
+
+// Returns _schemas, or nothing if the source has none.
+Result<std::vector<registry::SchemaTopic>> schema_topics_of(client::Cluster& source) {
+  const std::string name(wire::kSchemasTopic);
+  TRIBUTARY_ASSIGN(const client::Metadata metadata, source.metadata(std::vector{name}));
+  const client::TopicInfo* topic = metadata.find(name);
+  std::vector<registry::SchemaTopic> topics;
+  if (topic == nullptr || topic->error == wire::ErrorCode::kUnknownTopicOrPartition) return topics;
+  const client::PartitionInfo* first = topic->find(0);
+  if (first == nullptr)
+    return fail(Errc::kIo, "the source does not describe _schemas: " + client::describe(topic->error, ""));
+  topics.push_back({name, topic->id, first->leader, topic->id.is_zero() ? -1 : first->epoch});
+  return topics;
+}
 
 }  // namespace
 
@@ -114,7 +145,7 @@ void SourceSchemas::work() {
   options.bootstrap.insert(options.bootstrap.begin(), brokers_.begin(), brokers_.end());
   lock.unlock();
   if (!source_->cluster) source_->cluster.emplace(std::move(options));
-  const Status read = is_asked ? read_topics() : Status();
+  const Status here = is_asked ? read_here() : Status(), read = is_asked ? read_source() : Status();
   Status outcome = read;
   for (const Wanted& one : wanted) {
     Status found = look_up(one);
@@ -123,6 +154,7 @@ void SourceSchemas::work() {
     if (outcome.error().code != Errc::kDenied) break;
   }
   if (!outcome) source_->cluster.reset();
+  if (outcome) outcome = here;
   lock.lock();
   if (is_asked && read) {
     answered_ = round;
@@ -135,7 +167,9 @@ void SourceSchemas::work() {
 // The source's producers may also use the registry of this cluster.
 Status SourceSchemas::look_up(const Wanted& wanted) {
   if (service_.is_stopping()) return fail(Errc::kCancelled, "the broker is stopping");
-  auto found = registry::fetch_schema(*source_->cluster, wanted.first, wanted.second);
+  registry::ThroughBrokers there(*source_->cluster);
+  auto found = registry::RemoteSchemas(there).fetch(wanted.first, wanted.second);
+  if (!found) found.error().message.insert(0, "at the source: ");
   const bool has_none_there = !found && found.error().code == Errc::kUnsupported;
   if (has_none_there) found.error().code = Errc::kNotFound;
   schema::Catalog* here = service_.node.schemas.asking;
@@ -152,15 +186,17 @@ Status SourceSchemas::look_up(const Wanted& wanted) {
   return {};
 }
 
-// This cluster comes first, because that fails at once when the broker stops.
-Status SourceSchemas::read_topics() {
-  registry::Follower& follower = service_.registry()->follower;
-  TRIBUTARY_TRY(follower.catch_up(registry::Follower::Topics::kAll, Clock::now() + kSourceSchemasTimeout));
-  const std::string name(wire::kSchemasTopic);
-  TRIBUTARY_ASSIGN(const client::Metadata metadata, source_->cluster->metadata(std::vector{name}));
-  const client::TopicInfo* topic = metadata.find(name);
-  const wire::ErrorCode error = topic != nullptr ? topic->error : wire::ErrorCode::kUnknownTopicOrPartition;
-  if (error == wire::ErrorCode::kTopicAuthorizationFailed) {
+// A failure here delays only the schemas that are on their way, and says nothing about the source.
+Status SourceSchemas::read_here() {
+  return service_.registry()->follower.catch_up(registry::Follower::Topics::kAll,
+                                                Clock::now() + kSourceSchemasTimeout);
+}
+
+Status SourceSchemas::read_source() {
+  if (service_.is_stopping()) return fail(Errc::kCancelled, "the broker is stopping");
+  TRIBUTARY_ASSIGN(const bool is_denied, is_denied_schemas(*source_->cluster));
+  std::vector<registry::SchemaTopic> topics;
+  if (is_denied) {
     service_.node.problems.raise({std::string(kSchemasDenied), link_,
                                   fmt::format("link {} copies records with schema ids, but not their "
                                               "schemas; grant its user READ on the source's "
@@ -169,17 +205,11 @@ Status SourceSchemas::read_topics() {
                                   HealthProblem::Severity::kWarning});
   } else {
     service_.node.problems.clear(kSchemasDenied, link_);
-  }
-  std::vector<registry::SchemaTopic> topics;
-  if (const client::PartitionInfo* first = topic != nullptr ? topic->find(0) : nullptr) {
-    topics.push_back({name, topic->id, first->leader, topic->id.is_zero() ? -1 : first->epoch});
-  } else if (error != wire::ErrorCode::kTopicAuthorizationFailed &&
-             error != wire::ErrorCode::kUnknownTopicOrPartition) {
-    return fail(Errc::kIo, "the source does not describe _schemas: " + client::describe(error, ""));
+    TRIBUTARY_ASSIGN(topics, schema_topics_of(*source_->cluster));
   }
   if (!source_->loader) source_->loader.emplace();
   const Status read = source_->loader->catch_up(*source_->cluster, topics).own;
-  follower.refresh({});  // the link has had time to copy meanwhile
+  service_.registry()->follower.refresh({});  // the link has had time to copy meanwhile
   return read ? read : fail(read.error().code, "at the source, " + read.error().message);
 }
 

@@ -42,7 +42,8 @@ class SourceSchemas final : public schema::Catalog, public std::enable_shared_fr
 
   void begin_work();
   void work();
-  Status read_topics();
+  Status read_here();
+  Status read_source();
   Status look_up(const Wanted& wanted);
 
   SchemaService& service_;

@@ -204,7 +204,7 @@ void describe_sending(CommandLine& command, const ops::SendOptions& options) {
 Status encode_by_subject(Call& call, const ops::EncodingOptions& how, std::string_view part,
                          std::optional<std::string>& json) {
   if (how.subject.empty() || !json) return {};
-  TRIBUTARY_TRY(check_subject(call, AclOperation::kRead, how.subject));
+  TRIBUTARY_TRY(check_subject(call, schema::Right::kRead, how.subject));
   TRIBUTARY_ASSIGN(const auto encoder, ops::SchemaEncoder::open(call.session, how));
   auto bytes = encoder.encode(*json);
   if (!bytes)

@@ -3,11 +3,12 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/ops/schema_verbs.h"
+#include "tributary/schema/names.h"
 
 namespace tributary::web {
 namespace {
 
-using security::AclOperation;
+using schema::Right;
 
 Reply get_subjects(Call& call) {
   ops::PageOptions page;
@@ -17,8 +18,8 @@ Reply get_subjects(Call& call) {
   if (!all && all.error().code != Errc::kUnsupported) return tl::unexpected(all.error());
   const bool has_registry = all.has_value();
   std::vector<ops::SubjectRow> rows = std::move(all).value_or(std::vector<ops::SubjectRow>());
-  std::erase_if(rows, [&](const auto& row) {
-    return !page.selects(row.subject) || !may_list_subject(call, row.subject);
+  std::erase_if(rows, [&, rights = rights_of(call)](const auto& row) {
+    return !page.selects(row.subject) || !rights.has(Right::kList, row.subject);
   });
   Json json = to_json(ops::page_of(std::move(rows), page));
   json["has_registry"] = has_registry;
@@ -28,7 +29,7 @@ Reply get_subjects(Call& call) {
 Reply get_subject(Call& call) {
   ops::SchemaVersionsOptions options;
   call.named(options.subject).take("deleted", options.deleted);
-  TRIBUTARY_TRY(check_subject(call, AclOperation::kRead, options.subject));
+  TRIBUTARY_TRY(check_subject(call, Right::kRead, options.subject));
   TRIBUTARY_ASSIGN(Json versions, call.run(ops::schema_versions, options));
   TRIBUTARY_ASSIGN(Json level, call.run(ops::schema_config, {options.subject}));
   TRIBUTARY_ASSIGN(Json mode, call.run(ops::schema_mode, {options.subject}));
@@ -41,7 +42,7 @@ Reply get_subject(Call& call) {
 Reply get_difference(Call& call) {
   ops::SchemaDiffOptions options;
   call.named(options.subject).take("from", options.from).take("to", options.to);
-  TRIBUTARY_TRY(check_subject(call, AclOperation::kRead, options.subject));
+  TRIBUTARY_TRY(check_subject(call, Right::kRead, options.subject));
   return call.run(ops::schema_diff, options);
 }
 
@@ -52,7 +53,7 @@ Reply get_schema(Call& call) {
   TRIBUTARY_TRY(call.take("subject", options.subject).finish());
   options.id = *id;
   TRIBUTARY_ASSIGN(const ops::SchemaVersion found, ops::schema_get(call.session, options));
-  if (!may_read_subject(call, found.subject))
+  if (!rights_of(call).has(Right::kRead, found.subject))
     return fail(Errc::kDenied, fmt::format("schema {} belongs to a subject that you may not see", *id));
   return to_json(found);
 }
@@ -83,9 +84,10 @@ Reply post_version(Call& call) {
   call.take("normalize", options.normalize).dry_run(options.dry_run);
   call.command.add_argument("-");
   call.command.set_input(options.text);
-  TRIBUTARY_TRY(check_subject(call, AclOperation::kWrite, options.subject));
+  TRIBUTARY_TRY(check_subject(call, Right::kWrite, options.subject));
   for (const ops::SchemaReference& reference : options.references)
-    TRIBUTARY_TRY(check_subject(call, AclOperation::kRead, reference.subject));
+    TRIBUTARY_TRY(check_subject(call, Right::kRead,
+                                schema::qualified(schema::context_of(options.subject), reference.subject)));
   return call.run(ops::schema_register, options);
 }
 
@@ -94,7 +96,7 @@ Reply delete_subject(Call& call) {
   call.named(options.subject)
       .take("version", options.version, kArgument)
       .take("permanent", options.permanent);
-  TRIBUTARY_TRY(check_subject(call.dry_run(options.dry_run), AclOperation::kDelete, options.subject));
+  TRIBUTARY_TRY(check_subject(call.dry_run(options.dry_run), Right::kDelete, options.subject));
   return call.run(ops::schema_delete, options);
 }
 
@@ -103,7 +105,8 @@ Reply put_subject_setting(Call& call) {
   ops::SchemaSettingOptions options;
   call.named(options.subject).take("value", options.value, "--set").take("reset", options.reset);
   if (options.value.empty() != options.reset) call.blame("give either value or reset");
-  TRIBUTARY_TRY(check_subject(call.dry_run(options.dry_run), AclOperation::kAlterConfigs, options.subject));
+  TRIBUTARY_TRY(check_subject(call.dry_run(options.dry_run), Right::kConfigure, options.subject));
+  if (to_upper(options.value) == schema::name_of(schema::Mode::kImport)) TRIBUTARY_TRY(check_defaults(call));
   return call.run(kOperation, options);
 }
 

@@ -1,14 +1,14 @@
 #include "subject_rights.h"
 
 #include "tributary/http/uri.h"
-#include "tributary/schema/choice.h"
-#include "tributary/schema/service.h"
+#include "tributary/schema/names.h"
 
 namespace tributary::web {
 namespace {
 
-std::string topic_in_rules(std::string_view subject) {
-  return std::string(schema::kSubjectRulePrefix).append(subject);
+Status check_rule_for(const Call& call, schema::Right right, std::string_view subject) {
+  return call.check_rule(registry::SubjectRights::operation_for(right),
+                         registry::SubjectRights::topic_for(subject));
 }
 
 // The registry would follow it with the node's rights.
@@ -29,28 +29,24 @@ Status refuse_alias(Call& call, const std::string& subject) {
 
 }  // namespace
 
-Status check_subject(Call& call, security::AclOperation operation, const std::string& subject) {
+Status check_subject(Call& call, schema::Right right, const std::string& subject) {
   TRIBUTARY_TRY(call.finish());
   // Such a name stands for other subjects, which have rules of their own.
-  if (subject.empty() || subject.starts_with(":.:") || subject.starts_with(":*"))
+  if (schema::split_subject(subject).name.empty() || subject.starts_with(":.:") || subject.starts_with(":*"))
     return fail(Errc::kInvalidArgument,
                 fmt::format("'{}' is not the name of a subject as the list has it", subject));
-  if (operation != security::AclOperation::kRead || !may_read_subject(call, subject))
-    TRIBUTARY_TRY(call.check_rule(operation, topic_in_rules(subject)));
+  if (right != schema::Right::kRead || !rights_of(call).has(right, subject))
+    TRIBUTARY_TRY(check_rule_for(call, right, subject));
   return refuse_alias(call, subject);
 }
 
-bool may_read_subject(const Call& call, std::string_view subject) {
-  const auto uses = [&](std::string_view topic) {
-    return !topic.empty() && (call.node.allows(call.request, security::AclOperation::kRead, topic, false) ||
-                              call.node.allows(call.request, security::AclOperation::kWrite, topic, false));
-  };
-  return uses(topic_in_rules(subject)) || uses(schema::topic_of(subject));
-}
+Status check_defaults(const Call& call) { return check_rule_for(call, schema::Right::kConfigure, ""); }
 
-bool may_list_subject(const Call& call, std::string_view subject) {
-  return call.node.allows(call.request, security::AclOperation::kDescribe, topic_in_rules(subject), false) ||
-         may_read_subject(call, subject);
+registry::SubjectRights rights_of(const Call& call) {
+  return registry::SubjectRights(
+      [&call](security::AclOperation operation, std::string_view topic, bool is_asked) {
+        return call.node.allows(call.request, operation, topic, is_asked);
+      });
 }
 
 }  // namespace tributary::web

@@ -2,13 +2,15 @@
 // registry's own API, who may read or write a topic may see its subjects.
 #pragma once
 #include "call.h"
+#include "tributary/registry/subject_rights.h"
 
 namespace tributary::web {
 
 // Also fails if an option of the call is wrong.
-Status check_subject(Call& call, security::AclOperation operation, const std::string& subject);
-// These two leave no denial in the audit log.
-bool may_read_subject(const Call& call, std::string_view subject);
-bool may_list_subject(const Call& call, std::string_view subject);
+Status check_subject(Call& call, schema::Right right, const std::string& subject);
+// For the defaults of all subjects.
+Status check_defaults(const Call& call);
+// Its has() leaves no denial in the audit log.
+registry::SubjectRights rights_of(const Call& call);
 
 }  // namespace tributary::web

@@ -14,7 +14,7 @@ class RegistryCatalogTest : public testing::Test, public schema::Service {
   }
 
   void put(const std::string& target, const std::string& text, const std::string& referenced = "") {
-    Json body = {{"schemaType", "JSON"}, {"schema", text}};
+    nlohmann::json body = {{"schemaType", "JSON"}, {"schema", text}};
     if (!referenced.empty())
       body["references"].push_back({{"name", "r"}, {"subject", referenced}, {"version", 1}});
     answers_[target] = json_text(body);
@@ -30,7 +30,7 @@ class RegistryCatalogTest : public testing::Test, public schema::Service {
 TEST_F(RegistryCatalogTest, FollowsReferencesInTheirContext_AndAsksOnce) {
   put("/schemas/ids/7?subject=%3A.eu%3Aa", R"({"$ref":"r"})", "b/c");
   put("/subjects/%3A.eu%3Ab%2Fc/versions/1?deleted=true", "{}");
-  put("/schemas/guids/00000000-0000-0000-0000-000000000000", "{}");
+  put("/schemas/guids/00000000-0000-0000-0000-000000000000?subject=a", "{}");
   for (int i = 0; i < 2; ++i) {
     EXPECT_EQ(catalog_.find(7, ":.eu:a").value()->imports().size(), 1);
     EXPECT_TRUE(catalog_.find(schema::Guid{}, "a"));

@@ -204,8 +204,22 @@ TEST_F(ApiOfQuorum, Schemas_NeedTheCallersOwnRightOnTheSubject) {
   }
 }
 
+TEST_F(ApiOfQuorum, ImportAndReferences_NeedTheRightsThatTheRegistryAsksFor) {
+  const std::tuple<const char*, const char*, const char*, const char*> requests[] = {
+      {"PUT", "/v1/subjects/-/mode?name=:.a:s", R"({"value": "import"})", "anna 11 @schema:"},
+      {"POST", "/v1/subjects/-/versions?name=:.a:s",
+       R"({"schema": "x", "references": [{"name": "n", "subject": "part", "version": 1}]})",
+       "anna 3 @schema::.a:part"}};
+  for (const auto& [method, path, body, needed] : requests) {
+    node_.rights = {"anna 11 @schema::.a:s", "anna 4 @schema::.a:s", "anna 3 @schema:part"};
+    EXPECT_EQ(call(method, path, body).first, 403U) << path;
+    node_.rights.insert(needed);
+    EXPECT_NE(call(method, path, body).first, 403U) << path;
+  }
+}
+
 TEST_F(ApiOfQuorum, NameThatStandsForOtherSubjects_IsRefused) {
-  for (const std::string name : {"", ":.:s", ":*:s"}) {
+  for (const std::string name : {"", ":.:s", ":*:s", ":.eu", ":.__GLOBAL:"}) {
     node_.rights = {" 11 @schema:" + name};
     EXPECT_EQ(call("PUT", "/v1/subjects/-/mode?name=" + name, R"({"value": "READONLY"})").first, 400U)
         << name;

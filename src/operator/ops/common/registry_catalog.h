@@ -7,7 +7,7 @@
 #include <functional>
 #include <map>
 
-#include "tributary/ops/schema_verbs.h"
+#include "tributary/registry/remote_schemas.h"
 #include "tributary/schema/catalog.h"
 
 namespace tributary::ops {
@@ -15,22 +15,17 @@ namespace tributary::ops {
 class RegistryCatalog final : public schema::Catalog {
  public:
   static constexpr TimestampMs kPauseMs = 5000;
-  static constexpr size_t kMostMisses = 100, kMostSchemas = 1000, kMostBytes = 16 << 20;
+  static constexpr size_t kMostMisses = 100;
 
   RegistryCatalog(schema::Service& registry, std::function<TimestampMs()> now)
-      : registry_(registry), now_(std::move(now)) {}
+      : remote_(registry), now_(std::move(now)) {}
 
   Result<schema::SchemaPtr> find(const schema::SchemaName& name, std::string_view subject) override;
 
  private:
-  Result<schema::SchemaPtr> load(const std::string& target, std::string_view subject, size_t depth);
-
-  schema::Service& registry_;
+  registry::RemoteSchemas remote_;
   const std::function<TimestampMs()> now_;
-  std::map<std::string, schema::SchemaPtr> schemas_;  // by their targets
-  size_t bytes_ = 0;                                  // of their texts
-  size_t loads_ = 0;                                  // for the schema that is being found
-  std::map<std::string, Error> misses_;
+  std::map<std::pair<schema::SchemaName, std::string>, Error> misses_;  // with the subject
   std::optional<Error> failure_;
   TimestampMs forget_at_ = 0;  // `misses_` and `failure_`
 };

@@ -11,17 +11,6 @@ namespace {
 constexpr uint64_t kLongestRegistryAnswer = 64 << 20;
 constexpr const char* kRegistryMediaType = "application/vnd.schemaregistry.v1+json";
 
-class OwnRegistry final : public schema::Service {
- public:
-  explicit OwnRegistry(Cluster& cluster) : cluster_(cluster) {}
-  Result<schema::Reply> call(const schema::Call& call) override {
-    return registry::ask_brokers(cluster_, call);
-  }
-
- private:
-  Cluster& cluster_;
-};
-
 class ForeignRegistry final : public schema::Service {
  public:
   ForeignRegistry(const RegistryOptions& options, std::chrono::milliseconds timeout)
@@ -87,7 +76,7 @@ class ForeignRegistry final : public schema::Service {
 }  // namespace
 
 std::unique_ptr<schema::Service> open_registry(Cluster& cluster, const RegistryOptions& options) {
-  if (options.url.empty()) return std::make_unique<OwnRegistry>(cluster);
+  if (options.url.empty()) return std::make_unique<registry::ThroughBrokers>(cluster);
   return std::make_unique<ForeignRegistry>(options, std::chrono::milliseconds(cluster.timeout_ms()));
 }
 

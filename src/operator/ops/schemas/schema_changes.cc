@@ -33,8 +33,7 @@ Result<SchemaVerdict> ask_verdict(Session& session, const std::string& subject,
   TRIBUTARY_ASSIGN(
       const nlohmann::json answer,
       ask_registry(session.registry(), {"POST", "/compatibility" + path + "?verbose=true", body}));
-  if (!answer.contains("is_compatible") || !answer["is_compatible"].is_boolean())
-    return odd_registry_answer();
+  if (!answer.contains("is_compatible") || !answer["is_compatible"].is_boolean()) return odd_answer();
   SchemaVerdict verdict{subject, answer["is_compatible"].get<bool>()};
   if (!answer.contains("messages")) return verdict;
   for (const nlohmann::json& message : answer["messages"])
@@ -80,7 +79,7 @@ Result<SchemaSetting> ask_setting(Session& session, const SettingRoute& route, c
   if (!answer) return tl::unexpected(answer.error());
   const std::string value = text_member(*answer, route.read_member);
   if (!value.empty()) return SchemaSetting{subject, value, is_inherited};
-  if (subject.empty()) return odd_registry_answer();
+  if (subject.empty()) return odd_answer();
   TRIBUTARY_ASSIGN(const SchemaSetting common,
                    ask_setting(session, route, ""));  // it has only other settings
   return SchemaSetting{subject, common.value, true};
@@ -127,7 +126,7 @@ Result<RegisteredSchema> schema_register(Session& session, const SchemaRegisterO
     TRIBUTARY_ASSIGN(const nlohmann::json answer,
                      ask_registry(session.registry(), {"POST", target + query, body}));
     const int32_t version = number_member(answer, "version"), id = number_member(answer, "id");
-    if (id < 0) return odd_registry_answer();
+    if (id < 0) return odd_answer();
     return RegisteredSchema{options.subject, version > 0 ? std::optional(version) : std::nullopt, id, is_new};
   };
   if (auto known = ask(path, false); known || known.error().code != Errc::kNotFound) return known;

@@ -36,10 +36,10 @@ Result<std::set<std::string>> ask_subjects(Session& session, const std::string& 
   if (!prefix.empty()) query.emplace_back("subjectPrefix", prefix);
   TRIBUTARY_ASSIGN(const nlohmann::json list,
                    ask_registry(session.registry(), {"GET", "/subjects?" + http::encode_query(query)}));
-  if (!list.is_array()) return odd_registry_answer();
+  if (!list.is_array()) return odd_answer();
   std::set<std::string> names;
   for (const nlohmann::json& name : list) {
-    if (!name.is_string()) return odd_registry_answer();
+    if (!name.is_string()) return odd_answer();
     // Not every registry knows the parameter.
     if (prefix.starts_with(':') || name.get_ref<const std::string&>().starts_with(prefix))
       names.insert(name.get<std::string>());

@@ -6,7 +6,7 @@
 #include "tributary/schema/rest.h"
 #include "tributary/security/rule.h"
 
-namespace tributary::broker {
+namespace tributary::registry {
 
 class SubjectRights final : public schema::Rights {
  public:
@@ -17,8 +17,12 @@ class SubjectRights final : public schema::Rights {
   bool has(schema::Right right, std::string_view subject) const override;
   std::string deny(schema::Right right, std::string_view subject) const override;
 
+  // The operation and the topic of the rule that grants a right.
+  static security::AclOperation operation_for(schema::Right right);
+  static std::string topic_for(std::string_view subject);
+
  private:
   const Decide decide_;
 };
 
-}  // namespace tributary::broker
+}  // namespace tributary::registry
