@@ -18,20 +18,17 @@ void SchemaGate::on_response(const replica::ResponseTimes& times) {
 }
 
 replica::FetchAction SchemaGate::on_answer(const wire::FetchResponse::PartitionData& answer) {
+  if (answer.diverging_epoch.end_offset >= 0 || answer.error_code == wire::ErrorCode::kOffsetOutOfRange) {
+    question_.reset();  // newer records may have taken the offsets
+    checked_until_ = -1;
+  }
   if (question_ && source_schemas_->is_answered(question_->number))
     checked_until_ = std::exchange(question_, std::nullopt)->until;
   const ByteView batches = answer.records.value_or(ByteView());
   for (size_t size = 0; size < batches.size();) {
     const auto batch = wire::BatchView::parse(batches.subspan(size));
     if (!batch) break;
-    if (const auto missing = missing_for(*batch)) {
-      replica::FetchAction wait = wait_for(*missing, answer.high_watermark);
-      if (size == 0) return wait;
-      wire::FetchResponse::PartitionData part = answer;
-      part.records = batches.first(size);
-      replica::FetchAction action = copy_.on_answer(part);
-      return action.kind == replica::FetchAction::Kind::kFetch ? wait : action;
-    }
+    if (const auto missing = missing_for(*batch)) return hold_back(answer, size, *missing);
     size += batch->size();
   }
   return copy_.on_answer(answer);
@@ -64,10 +61,18 @@ bool SchemaGate::is_settled(const schema::SchemaName& name, Offset offset) {
   return true;
 }
 
-replica::FetchAction SchemaGate::wait_for(const schema::SchemaName& name, Offset source_end) {
+// The copy also gets an answer that is left without records, because its lag goes by the source's end.
+replica::FetchAction SchemaGate::hold_back(wire::FetchResponse::PartitionData answer, size_t passing_bytes,
+                                           const schema::SchemaName& missing) {
+  using Kind = replica::FetchAction::Kind;
   const uint64_t number = source_schemas_->ask();
-  if (!question_) question_ = Question{number, source_end};
-  return {replica::FetchAction::Kind::kBackOff, -1, source_schemas_->waiting_for(name)};
+  if (!question_) question_ = Question{number, answer.high_watermark};
+  answer.records = answer.records->first(passing_bytes);
+  replica::FetchAction action = copy_.on_answer(answer);
+  const bool has_own_cause =
+      action.kind != Kind::kFetch && (action.kind != Kind::kBackOff || passing_bytes > 0);
+  if (has_own_cause) return action;
+  return {Kind::kBackOff, -1, source_schemas_->waiting_for(missing)};
 }
 
 }  // namespace tributary::broker

@@ -24,7 +24,8 @@ class SchemaGate final : public replica::FetchTarget {
   // Returns the first schema of the batch for which it has to wait.
   std::optional<schema::SchemaName> missing_for(const wire::BatchView& batch);
   bool is_settled(const schema::SchemaName& name, Offset offset);
-  replica::FetchAction wait_for(const schema::SchemaName& name, Offset source_end);
+  replica::FetchAction hold_back(wire::FetchResponse::PartitionData answer, size_t passing_bytes,
+                                 const schema::SchemaName& missing);
 
   replica::FetchTarget& copy_;
   const std::shared_ptr<SourceSchemas> source_schemas_;

@@ -203,9 +203,50 @@ void records_wait_for_their_schema(Site& site) {
   EVENTUALLY(
       has(centre.attempt("link describe eu").output, fmt::format("waiting for the schema {}", second)));
   EXPECT(schema_ids_in(centre, "eu.orders") == Ids{first, 12345, first});
+  send(second);
+  const auto lag = [&] {
+    for (const Json link = centre.json("link describe eu"); const Json& one : link.at("partitions"))
+      if (one.at("topic") == "eu.orders") return one.at("lag");
+    return Json();
+  };
+  EVENTUALLY(lag() == 2);
   site.start({stopped});
   EVENTUALLY(schema_ids_in(centre, "eu.orders").back() == second);
   EXPECT(number_of_schema(site, 6, second, "eu.orders-value") == 2);
+}
+
+void link_that_may_only_describe_the_schemas_copies_the_records(Site& site) {
+  site[7].settings.insert(
+      {{"schema.registry.listen", ""},
+       {"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
+       {"allow.everyone.if.no.acl.found", "true"}});
+  form(site);
+  site.start_alone(7);
+  const Operator region = site.via(7), centre = site.via({1, 2, 3});
+  region.tool("topic create _schemas orders -p 1");
+  region.produce_with_keys("_schemas", {"foreign"});
+  region.tool("acl add User:ANONYMOUS -o describe -t _schemas");
+  EXPECT(produce_value(site, 7, "orders", value_with_schema(7, "new")) == ErrorCode::kNone);
+  centre.tool("link create eu --source {} --topic orders", site.address(7));
+  EVENTUALLY(centre.attempt("topic describe orders"));
+  EVENTUALLY(schema_ids_in(centre, "orders") == Ids{7});
+  const auto health = [&] {
+    const Outcome outcome = centre.attempt("cluster health");
+    return outcome.output + outcome.errors;
+  };
+  EVENTUALLY(has(health(), "grant its user READ"));
+}
+
+void link_does_not_wait_for_the_own_schemas(Site& site) {
+  Platform platform(site);
+  begin(platform);
+  const Operator centre = platform.at("central");
+  EXPECT(register_schema(site, 4, "own-value", 1) > 0);
+  const int stopped = centre.partition("eu.orders").leader == 4 ? 5 : 4;
+  centre.place("_schemas", {stopped});
+  site.kill({stopped});
+  EXPECT(produce_value(site, 1, "orders", value_with_schema(12345, "new")) == ErrorCode::kNone);
+  EVENTUALLY(schema_ids_in(centre, "eu.orders") == Ids{12345});
 }
 
 // The archive's patterns do not name _schemas, and it lacks the second schema.
@@ -239,6 +280,8 @@ const Subject kSubject("schemas",
                         SCENARIO(filter_asks_the_source),
                         SCENARIO(pattern_for_all_topics_spares_the_own_schemas),
                         SCENARIO(described_schemas_are_applied), SCENARIO(records_wait_for_their_schema),
+                        SCENARIO(link_that_may_only_describe_the_schemas_copies_the_records),
+                        SCENARIO(link_does_not_wait_for_the_own_schemas),
                         SCENARIO(recovered_region_gives_no_id_twice)});
 
 }  // namespace
