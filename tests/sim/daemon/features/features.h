@@ -11,6 +11,7 @@ Work run_classic_group(Day& day);
 Work run_consumer_group(Day& day);
 Work run_streams_group(Day& day);
 Work run_odd_clients(Day& day);
+Work run_schemas(Day& day);
 Work run_readers(Day& day);
 Work run_mirrors(Day& day);
 Work run_gathering(Day& day);

@@ -82,7 +82,7 @@ class Mirrors final : public Workload {
     bool are_promoted = true;
     for (const Json link = day_.insist(centre_, "link describe mirrors --output json").json();
          const Json& one : link["partitions"]) {
-      are_promoted &= one["state"] == "promoted";
+      are_promoted &= one["state"] == "promoted" || one["flow"] == "@schemas";
       if (one["state"] != "promoted" || one["topic"] != "orders" ||
           !writable.insert(one["partition"].get<int32_t>()).second)
         continue;

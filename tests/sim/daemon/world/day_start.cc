@@ -41,6 +41,9 @@ void Day::configure(Cluster& cluster) {
                    {"min.insync.replicas", "2"}});
   if (has(Feature::kTls)) cluster.close();
   if (has(Feature::kMovingShards)) settings["network.threads.sharing"] = "random";
+  if (has(Feature::kSchemas))
+    settings.insert({{"schema.registry.listen", "0.0.0.0:8081"},
+                     {"schema.registry.id.range", &cluster == &region ? "0" : "1"}});
   if (has(Feature::kFlush)) settings["log.flush.interval.messages"] = "1";
   if (!has(Feature::kDefaultTimes)) settings["log.retention.check.interval.ms"] = "4000";
   // A mirror must go by the default of its source.
