@@ -38,7 +38,8 @@ tributary_room(core/replica LINKS tributary_storage)
 tributary_room(core/control COLD FOLDERS image plans controller
                LINKS tributary_quorum tributary_config tributary_security tributary_crypto nlohmann_json::nlohmann_json)
 tributary_room(core/coordinator COLD LINKS tributary_wire rocksdb)
-tributary_room(core/group FOLDERS modern consumer streams LINKS tributary_coordinator)
+tributary_room(core/share LINKS tributary_coordinator)
+tributary_room(core/group FOLDERS modern consumer streams share LINKS tributary_share)
 tributary_room(core/txn LINKS tributary_coordinator)
 tributary_room(core/formats COLD LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
 tributary_room(core/schema FOLDERS avro protobuf json store rest COLD_FOLDERS json rest TOGETHER protobuf/.*
@@ -62,12 +63,12 @@ tributary_room(stores/gcs COLD LINKS tributary_s3)
 tributary_room(stores/hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
 tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
 
-tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators groups transactions replication activity
-                              schemas links archive declarations api
+tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators share_state groups transactions
+                              replication activity telemetry schemas links archive shares declarations api
                LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_archive tributary_admin
                      tributary_net tributary_declared tributary_reports tributary_registry
-               TOGETHER api/fetch.* api/group.* api/list.* api/offset.*
-               COLD_FOLDERS archive cluster controller declarations health partitions links security)
+               TOGETHER api/fetch.* api/group.* api/list.* api/offset.* api/share.*
+               COLD_FOLDERS archive cluster controller declarations health partitions links security telemetry)
 
 tributary_room(operator/platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)
 tributary_room(operator/ops COLD FOLDERS common cluster moves access transactions topics groups records schemas links platform archive activity

@@ -22,6 +22,7 @@ class Rules;
 namespace tributary::control {
 
 inline constexpr std::string_view kTransactionStateTopic = "__transaction_state";
+inline constexpr std::string_view kShareStateTopic = "__share_group_state";
 
 struct PartitionImage {
   std::vector<NodeId> replicas;

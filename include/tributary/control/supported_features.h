@@ -21,6 +21,7 @@ std::span<const SupportedFeature> supported_features();
 std::vector<SupportedFeature> registered_features(bool has_authorizer);
 int16_t level_of(const Image& image, std::string_view feature);  // 0 if it is not finalized
 inline constexpr std::string_view kGroupVersionFeature = "group.version";
+inline constexpr std::string_view kShareVersionFeature = "share.version";
 inline constexpr std::string_view kStreamsVersionFeature = "streams.version";
 inline constexpr std::string_view kTransactionVersionFeature = "transaction.version";
 inline constexpr std::string_view kKRaftVersionFeature = "kraft.version";

@@ -89,6 +89,7 @@ class Connection final
   };
   std::shared_ptr<const Note> quotas;
   std::shared_ptr<const void> counted_as_anonymous;
+  std::function<void()> after_close;  // for what the client holds as long as it is connected
   // What a producer is told because a leader has gone silent.
   std::shared_ptr<const Note> leader_notice;
   std::unique_ptr<Note> last_fetch;

@@ -18,7 +18,7 @@ class TxnCommit : public std::enable_shared_from_this<TxnCommit> {
         transactional_id_(message.transactional_id),
         info_(info_of(*request_)),
         commit_{.group_id = message.group_id,
-                .generation_id_or_member_epoch = message.generation_id,
+                .generation_id_or_member_epoch = message.generation_id_or_member_epoch,
                 .member_id = message.member_id,
                 .group_instance_id = message.group_instance_id} {
     info_.transaction = {ProducerId{message.producer_id}, message.producer_epoch};

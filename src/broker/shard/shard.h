@@ -34,6 +34,8 @@ class ShardCoordinators;
 class ShardGroups;
 class ShardLinks;
 class ShardReplicas;
+class ShardShares;
+class ShardShareStates;
 class ShardTransactions;
 struct Services;
 struct ShardTraffic;
@@ -41,11 +43,13 @@ struct ShardTraffic;
 struct ShardParts {
   std::vector<std::unique_ptr<ShardPart>> all;
   std::vector<ShardCoordinators*> coordinators;  // of each kind
+  ShardShareStates* share_states = nullptr;
   ShardGroups* groups = nullptr;
   ShardTransactions* transactions = nullptr;
   ShardArchive* archive = nullptr;
   ShardReplicas* replicas = nullptr;
   ShardLinks* links = nullptr;
+  ShardShares* shares = nullptr;
   ReplicaRoles* roles = nullptr;  // the same object as `replicas`, as this folder knows it
   ShardTraffic* traffic = nullptr;
   // For the handlers of the two API tables.
@@ -159,11 +163,13 @@ class Shard final : public net::IoThread {
   size_t partition_count() const { return partition_count_; }
 
   const std::vector<ShardCoordinators*>& coordinators() { return parts_.coordinators; }
+  ShardShareStates& share_states() { return *parts_.share_states; }
   ShardGroups& groups() { return *parts_.groups; }
   ShardTransactions& transactions() { return *parts_.transactions; }
   ShardArchive& archive() { return *parts_.archive; }
   ShardReplicas& replicas() { return *parts_.replicas; }
   ShardLinks& links() { return *parts_.links; }
+  ShardShares& shares() { return *parts_.shares; }
   ReplicaRoles& roles() { return *parts_.roles; }
   ShardTraffic& traffic() { return *parts_.traffic; }
   Services& services() { return *parts_.services; }

@@ -1,6 +1,6 @@
 // AddPartitionsToTxn: a leader's requests to coordinators, and the way of one transaction to its coordinator.
 #pragma once
-#include "transactions/batch_sender.h"
+#include "coordinators/batch_sender.h"
 #include "tributary/txn/coordinator.h"
 #include "tributary/txn/verifier.h"
 

@@ -1,6 +1,6 @@
 // The markers that end a transaction: a coordinator's requests for them, and their way into a partition.
 #pragma once
-#include "transactions/batch_sender.h"
+#include "coordinators/batch_sender.h"
 #include "tributary/txn/environment.h"
 
 namespace tributary::broker {

@@ -1,8 +1,8 @@
 // Transactions on one shard: its coordinators, and the checks of the partitions that it leads. Runs on the
 // shard's thread. Any thread may read the probe.
 #pragma once
+#include "coordinators/batch_sender.h"
 #include "coordinators/shard_coordinators.h"
-#include "transactions/batch_sender.h"
 #include "transactions/transaction_host.h"
 #include "transactions/transaction_service.h"
 #include "tributary/txn/verifier.h"

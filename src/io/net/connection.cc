@@ -94,6 +94,7 @@ void Connection::close(std::string_view why) {
   transport_.reset();
   counted_as_anonymous.reset();
   last_fetch.reset();
+  if (after_close) std::exchange(after_close, nullptr)();
   login_deadline_.cancel();
   pause_.cancel();
   stop_waiting_for_stranger();

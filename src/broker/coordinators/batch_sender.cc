@@ -1,4 +1,4 @@
-#include "transactions/batch_sender.h"
+#include "coordinators/batch_sender.h"
 
 #include "shard/endpoint.h"
 #include "tributary/wire/request_frame.h"
