@@ -1,4 +1,4 @@
-// These are Kafka's error codes; 4.3 ends at 133. Clients show a code that they do not know as
+// These are Kafka's error codes; 4.4 ends at 136. Clients show a code that they do not know as
 // UNKNOWN_SERVER_ERROR, so this broker never adds its own.
 #pragma once
 #include <cstdint>
@@ -142,6 +142,9 @@ enum class ErrorCode : int16_t {
   kStreamsInvalidTopologyEpoch = 131,
   kStreamsTopologyFenced = 132,
   kShareSessionLimitReached = 133,
+  kGroupDeletionFailed = 134,
+  kStreamsTopologyDescriptionUpdateFailed = 135,
+  kControllerIdNotRegistered = 136,
 };
 
 // Returns Kafka's name, such as NOT_LEADER_OR_FOLLOWER.

@@ -12,7 +12,7 @@ TEST(ErrorName, Codes_HaveTheirOwnNames) {
 }
 
 TEST(ErrorName, UnknownCode_IsUnknown) {
-  EXPECT_EQ(error_name(ErrorCode{134}), "UNKNOWN");
+  EXPECT_EQ(error_name(ErrorCode{137}), "UNKNOWN");
   EXPECT_EQ(error_name(ErrorCode{-2}), "UNKNOWN");
 }
 
