@@ -60,6 +60,8 @@ constexpr TopicSetting kRows[] = {
     {.name = "delete.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "86400000",
      .allowed = "[0,]", .synonyms = kDeleteRetentionMs,
      .doc = "How long tombstones and transaction markers stay after a compaction."},
+    {.name = "errors.deadletterqueue.group.enable", .type = kBoolean, .default_value = "false",
+     .doc = "Allow share groups to write their dead letters to this topic."},
     {.name = "file.delete.delay.ms", .type = kLong, .unit = kMilliseconds, .default_value = "60000",
      .allowed = "[0,]", .synonyms = kFileDeleteDelayMs,
      .doc = "Delay between the removal of a segment from the log and the deletion of its files."},

@@ -1,8 +1,9 @@
-// The settings that a single group can have. Each overrides the broker's setting of the same name with
-// "group." in front. Pure functions.
+// The settings that a single group can have. Each number overrides the broker's setting of the same name with
+// "group." in front. The others have no setting of the broker behind them. Pure functions.
 #pragma once
 #include <string_view>
 
+#include "tributary/config/setting.h"
 #include "tributary/config/values.h"
 #include "tributary/control/image.h"
 
@@ -16,7 +17,8 @@ struct GroupSetting {
 
   std::string broker_name() const { return "group." + std::string(name); }
 };
-std::span<const GroupSetting> group_settings();
+std::span<const GroupSetting> group_settings();          // the numbers
+std::span<const config::Setting> group_only_settings();  // the others
 
 // Returns the value that a group has on this broker, whose limits may be narrower than the controller's.
 int32_t group_setting(const Image& image, const config::Values& values, NodeId node, std::string_view group,

@@ -127,13 +127,13 @@ TEST(Unsupported, WhatHasNoEffect_IsWarnedOf) {
   FakeMachine machine;
   EXPECT_THAT(
       machine
-          .properties("num.io.threads=8\nnum.network.threads=5\ngroup.share.max.size=7\n"
+          .properties("num.io.threads=8\nnum.network.threads=5\ngroup.coordinator.append.linger.ms=7\n"
                       "transaction.state.log.replication.factor=1\nlog.preallocate=true\n"
                       "log.local.retention.ms=5\nlog.local.retention.bytes=5\n"
                       "listener.name.clients.max.connections=100\n")
           .warnings,
       testing::ElementsAre(
-          "t.properties:3: group.share.max.size has no effect yet",
+          "t.properties:3: group.coordinator.append.linger.ms has no effect yet",
           "t.properties:8: listener.name.clients.max.connections has no effect yet: set max.connections, "
           "which applies to all listeners",
           "t.properties:5: log.preallocate has no meaning in this broker and is ignored",

@@ -127,17 +127,24 @@ class Describer {
   Rows group_rows(std::string_view group) {
     Rows rows = stored_rows(ResourceType::kGroup, group, ConfigSource::kGroup);
     if (!rows) return rows;
+    const ConfigMap* configs = image_.find_config(ResourceType::kGroup, group);
+    const auto add = [&](std::string_view name, const config::Setting& setting,
+                         std::vector<ConfigSynonym> synonyms) {
+      if (!wanted(name)) return;
+      if (const std::string* own = find_value(configs, name))
+        synonyms.insert(synonyms.begin(), {std::string(name), *own, ConfigSource::kGroup});
+      std::erase_if(*rows, [&](const auto& row) { return row.name == name; });
+      rows->push_back(
+          make_row(name, synonyms.empty() ? std::string(*setting.default_value) : synonyms.front().value,
+                   synonyms, false));
+      rows->back().config_type = static_cast<int8_t>(setting.type);
+      if (request_.include_documentation) rows->back().documentation = setting.doc;
+    };
     for (const GroupSetting& setting : group_settings()) {
-      if (!wanted(setting.name)) continue;
       const std::string broker_name = setting.broker_name();
-      auto synonyms = view_.synonyms({broker_name}, broker_name);
-      if (const std::string* own = find_value(image_.find_config(ResourceType::kGroup, group), setting.name))
-        synonyms.insert(synonyms.begin(), {std::string(setting.name), *own, ConfigSource::kGroup});
-      std::erase_if(*rows, [&](const auto& row) { return row.name == setting.name; });
-      rows->push_back(make_row(setting.name, synonyms.front().value, synonyms, false));
-      rows->back().config_type = static_cast<int8_t>(config::ValueType::kInt);
-      if (request_.include_documentation) rows->back().documentation = config::find_setting(broker_name)->doc;
+      add(setting.name, *config::find_setting(broker_name), view_.synonyms({broker_name}, broker_name));
     }
+    for (const config::Setting& setting : group_only_settings()) add(setting.name, setting, {});
     return rows;
   }
 

@@ -4,7 +4,11 @@
 
 #include "plans/config_checks.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/iso_duration.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/config/validate.h"
+#include "tributary/control/share_settings.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::control {
 namespace {
@@ -16,6 +20,17 @@ constexpr GroupSetting kGroupSettings[] = {
      "group.consumer.max.heartbeat.interval.ms"},
     {"consumer.session.timeout.ms", "group.consumer.min.session.timeout.ms",
      "group.consumer.max.session.timeout.ms"},
+    {"share.assignment.interval.ms", "group.share.min.assignment.interval.ms",
+     "group.share.max.assignment.interval.ms"},
+    {"share.delivery.count.limit", "group.share.min.delivery.count.limit",
+     "group.share.max.delivery.count.limit"},
+    {"share.heartbeat.interval.ms", "group.share.min.heartbeat.interval.ms",
+     "group.share.max.heartbeat.interval.ms"},
+    {"share.partition.max.record.locks", "group.share.min.partition.max.record.locks",
+     "group.share.max.partition.max.record.locks"},
+    {"share.record.lock.duration.ms", "group.share.min.record.lock.duration.ms",
+     "group.share.max.record.lock.duration.ms"},
+    {"share.session.timeout.ms", "group.share.min.session.timeout.ms", "group.share.max.session.timeout.ms"},
     {"streams.assignment.interval.ms", "group.streams.min.assignment.interval.ms",
      "group.streams.max.assignment.interval.ms"},
     {"streams.heartbeat.interval.ms", "group.streams.min.heartbeat.interval.ms",
@@ -25,6 +40,46 @@ constexpr GroupSetting kGroupSettings[] = {
     {"streams.session.timeout.ms", "group.streams.min.session.timeout.ms",
      "group.streams.max.session.timeout.ms"},
 };
+
+constexpr std::string_view kDeadLetterTopicSetting = "errors.deadletterqueue.topic.name";
+constexpr std::string_view kShareResetSetting = "share.auto.offset.reset";
+
+// clang-format off: one row of the table takes few lines
+constexpr config::Setting kGroupOnlySettings[] = {
+    {.name = "errors.deadletterqueue.copy.record.enable", .type = config::ValueType::kBoolean,
+     .default_value = "false", .doc = "Whether the dead letters of a share group have the key and the value of their records."},
+    {.name = kDeadLetterTopicSetting, .type = config::ValueType::kString, .default_value = "",
+     .doc = "Topic for the records that a share group rejects, or that reach its delivery limit."},
+    {.name = kShareResetSetting, .type = config::ValueType::kString, .default_value = "latest",
+     .doc = "Where a share group begins in a new topic: `latest`, `earliest`, or `by_duration:PT1H` and the like."},
+    {.name = "share.isolation.level", .type = config::ValueType::kString, .default_value = "read_uncommitted",
+     .allowed = "read_committed|read_uncommitted",
+     .doc = "With `read_committed`, a share group gets no records of open or aborted transactions."},
+    {.name = "share.renew.acknowledge.enable", .type = config::ValueType::kBoolean, .default_value = "true",
+     .doc = "Whether the members of a share group may renew their locks."},
+};
+// clang-format on
+
+const config::Setting* find_group_only_setting(std::string_view name) {
+  const auto found = std::ranges::find(kGroupOnlySettings, name, &config::Setting::name);
+  return found == std::end(kGroupOnlySettings) ? nullptr : found;
+}
+
+// Values are stored as they were typed.
+std::string group_text(const ConfigMap* configs, std::string_view name) {
+  const config::Setting* setting = find_group_only_setting(name);
+  TRIBUTARY_ASSERT(setting != nullptr);
+  const std::string otherwise(*setting->default_value);
+  const std::string* own = find_value(configs, name);
+  return own ? config::normalize(*setting, *own, config::Syntax::kPlain).value_or(otherwise) : otherwise;
+}
+
+std::optional<int64_t> reset_age_in(std::string_view strategy) {
+  constexpr std::string_view kPrefix = "by_duration:";
+  if (!strategy.starts_with(kPrefix)) return std::nullopt;
+  const auto ms = parse_iso_duration(strategy.substr(kPrefix.size()));
+  return ms >= 0 ? ms : std::nullopt;
+}
 
 const GroupSetting* find_group_setting(std::string_view name) {
   const auto found = std::ranges::find(kGroupSettings, name, &GroupSetting::name);
@@ -46,8 +101,22 @@ int32_t group_number(const ConfigView& view, const ConfigMap* configs, std::stri
                   broker_number(view, setting->most, INT32_MAX));
 }
 
+Checked<void> check_group_text(const config::Setting& setting, std::string_view typed) {
+  constexpr auto kInvalid = wire::ErrorCode::kInvalidConfig;
+  const auto text = config::normalize(setting, typed, config::Syntax::kPlain);
+  if (!text) return refuse(kInvalid, text.error().message);
+  if (setting.name == kDeadLetterTopicSetting && text->starts_with("__"))
+    return refuse(kInvalid, fmt::format("{} must not start with '__'.", setting.name));
+  if (setting.name == kShareResetSetting && *text != "latest" && *text != "earliest" && !reset_age_in(*text))
+    return refuse(kInvalid, fmt::format("{} must be latest, earliest, or a duration of ISO 8601 as in "
+                                        "by_duration:P1DT12H, not '{}'.",
+                                        setting.name, *text));
+  return {};
+}
+
 Checked<void> check_group_value(std::string_view name, std::string_view text, const ConfigView& view) {
   constexpr auto kInvalid = wire::ErrorCode::kInvalidConfig;
+  if (const config::Setting* own = find_group_only_setting(name)) return check_group_text(*own, text);
   const GroupSetting* setting = find_group_setting(name);
   if (setting == nullptr) return refuse(kInvalid, fmt::format("Unknown group config name: {}", name));
   const auto value = parse_number<int32_t>(text);
@@ -66,9 +135,54 @@ Checked<void> check_group_value(std::string_view name, std::string_view text, co
 
 std::span<const GroupSetting> group_settings() { return kGroupSettings; }
 
+std::span<const config::Setting> group_only_settings() { return kGroupOnlySettings; }
+
 int32_t group_setting(const Image& image, const config::Values& values, NodeId node, std::string_view group,
                       std::string_view name) {
   return group_number(ConfigView(image, values, node), image.find_config(ResourceType::kGroup, group), name);
+}
+
+ShareSettings share_settings(const Image& image, const config::Values& values, NodeId node,
+                             std::string_view group) {
+  const ConfigView view(image, values, node);
+  const ConfigMap* configs = image.find_config(ResourceType::kGroup, group);
+  ShareSettings settings{
+      .lock_ms = group_number(view, configs, "share.record.lock.duration.ms"),
+      .delivery_limit = group_number(view, configs, "share.delivery.count.limit"),
+      .most_locks = group_number(view, configs, "share.partition.max.record.locks"),
+      .reads_committed = group_text(configs, "share.isolation.level") == "read_committed",
+      .may_renew = group_text(configs, "share.renew.acknowledge.enable") == "true",
+      .dead_letter_topic = group_text(configs, kDeadLetterTopicSetting),
+      .copies_records = group_text(configs, "errors.deadletterqueue.copy.record.enable") == "true"};
+  const std::string reset = group_text(configs, kShareResetSetting);
+  if (reset == "earliest") settings.reset = ShareSettings::Reset::kEarliest;
+  if (const auto age_ms = reset_age_in(reset)) {
+    settings.reset = ShareSettings::Reset::kByDuration;
+    settings.reset_age_ms = *age_ms;
+  }
+  return settings;
+}
+
+std::string dead_letter_fault(const Image& image, const config::Values& values, NodeId node,
+                              std::string_view topic) {
+  constexpr std::string_view kPrefix = "errors.deadletterqueue.topic.name.prefix";
+  constexpr std::string_view kCreate = "errors.deadletterqueue.auto.create.topics.enable";
+  constexpr std::string_view kEnable = "errors.deadletterqueue.group.enable";
+  const ConfigView view(image, values, node);
+  if (topic_name_fault(topic) || topic.starts_with("__"))
+    return fmt::format("{:?} cannot be the name of a topic for dead letters; change the group's {}", topic,
+                       kDeadLetterTopicSetting);
+  if (const std::string prefix = view.broker_setting(kPrefix).value.value_or(""); !topic.starts_with(prefix))
+    return fmt::format("the name {} does not start with {:?}; choose another topic, or change {}", topic,
+                       prefix, kPrefix);
+  if (image.find_topic(topic)) {
+    if (view.topic_value(kEnable, image.find_config(ResourceType::kTopic, topic)) == "true") return {};
+    return fmt::format("topic {} takes no dead letters; set {}=true for it", topic, kEnable);
+  }
+  const std::string creates = view.broker_setting(kCreate).value.value_or("");
+  if (config::normalize_broker_config(kCreate, creates) == "true") return {};
+  return fmt::format("topic {} does not exist; create it with {}=true, or set {}=true", topic, kEnable,
+                     kCreate);
 }
 
 Checked<void> check_group_configs(const ConfigMap& configs, const SettingNames& touched,
@@ -76,9 +190,10 @@ Checked<void> check_group_configs(const ConfigMap& configs, const SettingNames& 
   for (const auto& [name, text] : configs) {
     if (touched.contains(name)) TRIBUTARY_TRY_API(check_group_value(name, text, view));
   }
-  for (const std::string_view type : {"consumer", "streams"}) {
+  for (const std::string_view type : {"consumer", "share", "streams"}) {
     const std::string session = fmt::format("{}.session.timeout.ms", type);
     const std::string heartbeat = fmt::format("{}.heartbeat.interval.ms", type);
+    if (!configs.contains(session) && !configs.contains(heartbeat)) continue;
     if (group_number(view, &configs, session) <= group_number(view, &configs, heartbeat))
       return refuse(wire::ErrorCode::kInvalidConfig,
                     fmt::format("{} must be greater than {}.", session, heartbeat));
