@@ -94,9 +94,8 @@ def start_quorum(options: argparse.Namespace) -> pathlib.Path:
             given.pop(key, None)
         write_properties(quorum.with_name(f"quorum.properties{ending}"), given)
     port = options.port + 3 * options.brokers
-    # Only the levels that are built: the brokers would refuse to join.
     apache_kafka("start", quorum, "--brokers", 0, "--controllers", options.controllers, "--expect", options.brokers, "--port", port,
-                 "--properties", f"{quorum}.properties", KAFKA_FORMAT=os.environ.get("KAFKA_FORMAT") or "--feature share.version=0",
+                 "--properties", f"{quorum}.properties",
                  KAFKA_JVM=os.environ.get("KAFKA_JVM") or "-XX:+UseSerialGC -XX:TieredStopAtLevel=1",
                  **shared_classes(options.directory / "archive", port))
     return quorum

@@ -9,7 +9,7 @@ from compare import machine
 from compare.broker import Broker
 
 IDS = ("1", "2", "3")
-LEVELS = " ".join(f"--feature {name}.version=0" for name in ("group", "transaction", "share", "streams"))
+LEVELS = " ".join(f"--feature {name}.version=0" for name in ("group", "transaction", "streams"))
 
 
 class Cluster(Broker):

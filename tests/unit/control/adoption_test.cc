@@ -45,6 +45,7 @@ TEST_F(Adoption, LevelsNotBuilt_NameOneCommandForAllOfThem) {
   for (const auto name :
        {"future.version", "group.version", "share.version", "streams.version", "transaction.version"})
     finalize(name, 1);
+  finalize("share.version", 3);
   md::RegisterBrokerRecord broker = broker_record(1);
   md::RegisterBrokerRecord::BrokerEndpoint endpoint;
   endpoint.name = "PLAINTEXT";
@@ -54,7 +55,7 @@ TEST_F(Adoption, LevelsNotBuilt_NameOneCommandForAllOfThem) {
   ASSERT_TRUE(replay_.apply(broker));
   EXPECT_THAT(reasons(), ElementsAre(testing::EndsWith(
                              "kafka-features.sh --bootstrap-server kafka.example:9092 downgrade "
-                             "--feature future.version=0 --feature share.version=0")));
+                             "--feature future.version=0 --feature share.version=2")));
 }
 
 TEST_F(Adoption, NewerMetadata_HasNoCommandAsKafkaWouldRefuseIt) {

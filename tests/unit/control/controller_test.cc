@@ -39,6 +39,7 @@ TEST(Controller, FirstStart_FinalizesItsLevelAndRegisters) {
   const ImagePtr image = (*controller)->image();
   EXPECT_EQ(image->features(), (std::map<std::string, int16_t, std::less<>>{{"group.version", 1},
                                                                             {"metadata.version", 30},
+                                                                            {"share.version", 1},
                                                                             {"streams.version", 1},
                                                                             {"transaction.version", 2}}));
   EXPECT_EQ(image->find_config(ResourceType::kBroker, ""), nullptr);

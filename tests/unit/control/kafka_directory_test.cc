@@ -71,6 +71,7 @@ TEST_F(KafkaDirectory, OnlyFormatted_BeginsWithTheLevelsThatAreSupported) {
             (std::map<std::string, int16_t, std::less<>>{{"eligible.leader.replicas.version", 1},
                                                          {"group.version", 1},
                                                          {"metadata.version", 30},
+                                                         {"share.version", 1},
                                                          {"streams.version", 1},
                                                          {"transaction.version", 2}}));
   EXPECT_EQ(image->kept_records().size(), 1u) << "the user";

@@ -346,8 +346,8 @@ TEST_F(Features, BadUpdates_AreRefused) {
   EXPECT_EQ(fault(feature("metadata.version", 31)),
             "Invalid update version 31 for feature metadata.version. Local controller 1 only supports "
             "versions 7-30");
-  EXPECT_EQ(fault(feature("share.version", 1)),
-            "Invalid update version 1 for feature share.version. Local controller 1 does not support this "
+  EXPECT_EQ(fault(feature("other.version", 1)),
+            "Invalid update version 1 for feature other.version. Local controller 1 does not support this "
             "feature.");
   EXPECT_EQ(
       fault(feature("metadata.version", -1)),
@@ -364,6 +364,14 @@ TEST_F(Features, BadUpdates_AreRefused) {
   EXPECT_EQ(
       fault(feature("kraft.version", 0, 2)),
       "Invalid update version 0 for feature kraft.version. Can't downgrade the version of this feature.");
+}
+
+TEST_F(Features, SecondLevelOfShareGroups_DependsOnTheMetadata) {
+  EXPECT_NE(fault(feature("share.version", 2)).find("depends on metadata.version level 31"),
+            std::string::npos);
+  EXPECT_EQ(plan_update_features(context(), feature("share.version", 1), 2).records.size(), 1u);
+  set_level(31);
+  EXPECT_EQ(plan_update_features(context(), feature("share.version", 2), 2).records.size(), 1u);
 }
 
 TEST_F(Features, LevelThatAControllerLacks_IsRefused) {

@@ -41,6 +41,7 @@ RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr
     add_level(records, kMetadataVersionFeature, kMaxMetadataVersion);
     if (elr_level > 0) add_level(records, kElrFeature, elr_level);
     add_level(records, kGroupVersionFeature, 1);
+    add_level(records, kShareVersionFeature, 1);
     add_level(records, kStreamsVersionFeature, 1);
     add_level(records, kTransactionVersionFeature, 2);
   } else {

@@ -19,12 +19,14 @@ using wire::UpdateFeaturesRequest;
 using wire::UpdateFeaturesResponse;
 
 constexpr int16_t kElrMetadataVersion = 23;
+constexpr int16_t kDeadLettersMetadataVersion = 31;
 constexpr int16_t kKRaftVersion = 1;
 constexpr SupportedFeature kSupported[] = {
     {kElrFeature, 0, 1},
     {kGroupVersionFeature, 0, 1},
     {kKRaftVersionFeature, 0, kKRaftVersion},
     {kMetadataVersionFeature, kMinMetadataVersion, kMaxMetadataVersion},
+    {kShareVersionFeature, 0, 2},
     {kStreamsVersionFeature, 0, 1},
     {kTransactionVersionFeature, 0, 2},
     {kTributaryFeature, 0, kWritesLayouts},  // the range must contain 0, the finalized level
@@ -49,12 +51,17 @@ class FeatureUpdater {
   FeatureUpdater(const OperationContext& context, const std::vector<quorum::Voter>& voters)
       : context_(context), voters_(voters) {}
 
+  // Other levels of the same request may depend on it.
+  void expect_metadata_version(int16_t level) { next_metadata_version_ = level; }
+
   Checked<void> update(std::string_view name, int16_t level, int8_t type) {
     TRIBUTARY_TRY_API(check(name, level, type));
     if (name == kMetadataVersionFeature) {
       TRIBUTARY_TRY_API(check_metadata_version(level, type));
     }
     if (name == kKRaftVersionFeature) return check_kraft_version(level);
+    if (name == kShareVersionFeature && level > 1)
+      TRIBUTARY_TRY_API(check_dependency(name, level, kDeadLettersMetadataVersion));
     if (name == kElrFeature && level > 0) TRIBUTARY_TRY_API(prepare_elr());
     if (name == kElrFeature && level < current(name)) add_setting("", kElrTurnedOff, "true");
     wire::metadata::FeatureLevelRecord record;
@@ -159,13 +166,16 @@ class FeatureUpdater {
         fmt::format("Can't {} the version of this feature.", level > present ? "upgrade" : "downgrade"));
   }
 
+  Checked<void> check_dependency(std::string_view name, int16_t level, int16_t least_metadata_version) const {
+    if (next_metadata_version_ >= least_metadata_version) return {};
+    return invalid(name, level,
+                   fmt::format("{} could not be set to {} because it depends on metadata.version level {}",
+                               name, level, least_metadata_version));
+  }
+
   // With ELR, all brokers must use the same min.insync.replicas, so this removes values of single brokers.
   Checked<void> prepare_elr() {
-    if (metadata_version(context_.image) < kElrMetadataVersion) {
-      return invalid(kElrFeature, 1,
-                     fmt::format("{} could not be set to 1 because it depends on metadata.version level {}",
-                                 kElrFeature, kElrMetadataVersion));
-    }
+    TRIBUTARY_TRY_API(check_dependency(kElrFeature, 1, kElrMetadataVersion));
     const ConfigMap* cluster = context_.image.find_config(ResourceType::kBroker, "");
     if (cluster == nullptr || !cluster->contains(kMinInsyncReplicas)) {
       add_setting("", kMinInsyncReplicas, context_.values.get_string(kMinInsyncReplicas));
@@ -189,6 +199,7 @@ class FeatureUpdater {
 
   const OperationContext& context_;
   const std::vector<quorum::Voter>& voters_;
+  int16_t next_metadata_version_ = metadata_version(context_.image);
   RecordList records_;
 };
 
@@ -243,6 +254,9 @@ Planned<UpdateFeaturesResponse> plan_update_features(const OperationContext& con
   FeatureUpdater updater(context, voters);
   Planned<UpdateFeaturesResponse> planned;
   planned.response.error_message = std::nullopt;
+  for (const auto& update : request.feature_updates) {
+    if (update.feature == kMetadataVersionFeature) updater.expect_metadata_version(update.max_version_level);
+  }
   for (const auto& update : request.feature_updates) {
     auto done = updater.update(update.feature, update.max_version_level, upgrade_type(update, version));
     if (done) continue;

@@ -24,6 +24,7 @@ constexpr KnownFeature kKnownFeatures[] = {
     {"group.version", "group.protocol=consumer", 1, "clients with group.protocol=consumer fail at level 0"},
     {"kraft.version", "voters that change"},
     {"metadata.version", "format of the metadata"},
+    {"share.version", "share groups", 1, "share consumers fail at level 0"},
     {"streams.version", "group.protocol=streams", 1, "clients with group.protocol=streams fail at level 0"},
     {"transaction.version", "an epoch for each transaction", 2,
      "below level 2, transactions use the old protocol"},
@@ -113,6 +114,7 @@ Status check_no_group_fails(Cluster& cluster, const Metadata& metadata, const Fe
   wire::ListGroupsRequest request{.states_filter = {"NotReady", "Assigning", "Reconciling", "Stable"}};
   for (const auto& [name, level] : levels) {
     if (level == 0 && name == "group.version") request.types_filter.emplace_back("consumer");
+    if (level == 0 && name == "share.version") request.types_filter.emplace_back("share");
     if (level == 0 && name == "streams.version") request.types_filter.emplace_back("streams");
   }
   if (request.types_filter.empty()) return {};
@@ -121,12 +123,12 @@ Status check_no_group_fails(Cluster& cluster, const Metadata& metadata, const Fe
     if (answer->error_code != wire::ErrorCode::kNone)
       return fail(Errc::kBusy, fmt::format("broker {} cannot list its groups: {}; try again, or add --force",
                                            broker.id, wire::error_name(answer->error_code)));
-    if (!answer->groups.empty())
-      return fail(
-          Errc::kBusy,
-          fmt::format(
-              "the members of group '{}' would fail; move them to group.protocol=classic, or add --force",
-              answer->groups.front().group_id));
+    if (answer->groups.empty()) continue;
+    const auto& group = answer->groups.front();
+    return fail(
+        Errc::kBusy,
+        fmt::format("the members of group '{}' would fail; {}, or add --force", group.group_id,
+                    group.group_type == "share" ? "stop them" : "move them to group.protocol=classic"));
   }
   return {};
 }

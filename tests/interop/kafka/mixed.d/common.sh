@@ -9,7 +9,6 @@ PARTITIONS=6
 mkdir -p "$WORK/classes"
 export KAFKA_PATIENCE=${KAFKA_PATIENCE:-240} PATIENCE=${PATIENCE:-90} # a machine that others use is slow
 BOOTSTRAP=127.0.0.1:$PORT,127.0.0.1:$((PORT + 100)),127.0.0.1:$((PORT + 103))
-LEVELS="--feature share.version=0"
 # Nodes, Java clients and kcat find their security settings through these. Clients log in as a super user.
 export BASE_PROPERTIES='' COMMAND_CONFIG=''
 if [ -n "$SECURE" ]; then
@@ -47,7 +46,7 @@ now_ms() { date +%s%3N; }
 # ---- brokers
 start_kafka() { # DIR OPTIONS...
   STARTED+=("$KAFKA" "$1")
-  KAFKA_FORMAT=$LEVELS "$KAFKA" start "$@" >"$1.start" 2>&1 || { cat "$1.start" >&2; exit 1; }
+  "$KAFKA" start "$@" >"$1.start" 2>&1 || { cat "$1.start" >&2; exit 1; }
 }
 start_ours() { # DIR OPTIONS...
   STARTED+=("$HERE/../cluster" "$1")

@@ -79,11 +79,13 @@ refused_joins() {
   cp "$QUORUM/bootstrap.controllers" "$foreign.quorum/"; echo AAAAAAAAAAAAAAAAAAAAAA >"$foreign.quorum/cluster.id"
   refused_join "the cluster is another" "$foreign" 6 "$foreign.quorum" 'another cluster'
 
-  ! tool FeatureCommand --bootstrap-server "$BOOTSTRAP" upgrade --feature share.version=1 >"$WORK/upgrade.txt" && grep -q 'share.version' "$WORK/upgrade.txt"
-  verdict $? "join: the controllers refuse a level that our brokers do not have" "$(cat "$WORK/upgrade.txt")"
+  tool FeatureCommand --bootstrap-server "$BOOTSTRAP" downgrade --feature share.version=0 >"$WORK/upgrade.txt" &&
+    tool FeatureCommand --bootstrap-server "$BOOTSTRAP" upgrade --feature share.version=1 >"$WORK/upgrade.txt"
+  verdict $? "join: the controllers know which levels our brokers have" "$(cat "$WORK/upgrade.txt")"
   STARTED+=("$KAFKA" "$levels.quorum")
-  "$KAFKA" start "$levels.quorum" --brokers 0 --controllers 1 --expect 3 --port $((PORT + 130)) >"$levels.start" 2>&1 || say FAILED "no controller: $(tail -n 3 "$levels.start")"
-  refused_join "the cluster has levels that are not built" "$levels" 7 "$levels.quorum" 'kafka-features.sh .*downgrade .*share.version=0'
+  "$HERE/start-too-new" "$KAFKA" "$levels.quorum" --brokers 0 --controllers 1 --expect 3 --port $((PORT + 130)) >"$levels.start" 2>&1 ||
+    say FAILED "no controller: $(tail -n 3 "$levels.start")"
+  refused_join "the cluster has levels that are not built" "$levels" 7 "$levels.quorum" 'metadata.version is 34, but'
   "$KAFKA" stop "$levels.quorum"
 }
 

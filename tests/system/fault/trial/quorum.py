@@ -7,8 +7,7 @@ from harness.network import Network, address
 NODE = 10
 CONTROLLERS = 3
 PATIENCE = 120
-# Only the levels that are built: the brokers would refuse to join.
-FEATURES = [word for name in ("group", "transaction", "share", "streams") for word in ("--feature", f"{name}.version=0")]
+FEATURES = [word for name in ("group", "transaction", "streams") for word in ("--feature", f"{name}.version=0")]
 
 
 class Quorum:
