@@ -1,4 +1,4 @@
-// A record of __consumer_offsets or __transaction_state.
+// A record of a coordinator's topic.
 #pragma once
 #include <optional>
 #include <vector>

@@ -104,7 +104,7 @@ class View {
   Status apply(Changes& changes, const ViewPosition& position);
 
   // Returns what a new coordinator has to load at once: groups with members, or unfinished transactions.
-  virtual Result<std::vector<std::string>> active_ids(int32_t partition) = 0;
+  virtual Result<std::vector<std::string>> active_ids(int32_t /*partition*/) { return {}; }
 
   // Returns the size of the changes since the last flush, which are only in memory. When it reaches
   // write_buffer_bytes, the caller stops applying, syncs the logs up to the applied position, and then

@@ -1,6 +1,7 @@
 #include "transactional_id.h"
 
 #include "tributary/base/assert.h"
+#include "tributary/coordinator/append_error.h"
 
 namespace tributary::txn {
 namespace {
@@ -12,19 +13,6 @@ using wire::ErrorCode;
 constexpr milliseconds kLongestWaitForMarkers{250};
 constexpr milliseconds kLongestWait{5'000};
 constexpr milliseconds kPauseAfterFailure{100};
-
-ErrorCode append_error_for_client(ErrorCode error) {
-  switch (error) {
-    case ErrorCode::kNotLeaderOrFollower:
-    case ErrorCode::kKafkaStorageError:
-      return ErrorCode::kNotCoordinator;
-    case ErrorCode::kMessageTooLarge:
-    case ErrorCode::kRecordListTooLarge:
-      return ErrorCode::kUnknownServerError;
-    default:
-      return ErrorCode::kCoordinatorNotAvailable;
-  }
-}
 
 }  // namespace
 
@@ -180,7 +168,8 @@ void TransactionalId::write(Metadata next) {
   records.push_back(to_record(name_, next, environment_.transaction_version()));
   environment_.append(std::move(records), event([this, next = std::move(next)](ErrorCode error) mutable {
                         lacks_record_ = error != ErrorCode::kNone && metadata_.exists();
-                        if (error != ErrorCode::kNone) return fail_step(append_error_for_client(error));
+                        if (error != ErrorCode::kNone)
+                          return fail_step(coordinator::append_error_for_client(error));
                         end_step();
                         count(next);
                         take(std::move(next));
