@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tributary/base/random.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/quorum/quorum.h"
 
 namespace tributary::broker {
@@ -39,7 +40,7 @@ SpaceUse space_use_of(std::string_view path) {
   if (file.ends_with(".cleaned")) return SpaceUse::kCompaction;
   if (file.ends_with("index") || file.ends_with(".snapshot")) return SpaceUse::kIndexes;
   const std::string_view topic = folder.substr(0, folder.rfind('-'));
-  if (topic == "__consumer_offsets" || topic == "__transaction_state") return SpaceUse::kGroups;
+  if (control::is_internal_topic(topic)) return SpaceUse::kGroups;
   return file.ends_with(".log") ? SpaceUse::kRecords : SpaceUse::kGrowth;
 }
 

@@ -34,7 +34,7 @@ std::optional<std::string> topic_name_fault(std::string_view name) {
 }
 
 bool is_internal_topic(std::string_view name) {
-  return name == "__consumer_offsets" || name == kTransactionStateTopic || name == "__share_group_state";
+  return name == "__consumer_offsets" || name == kTransactionStateTopic || name == kShareStateTopic;
 }
 
 std::optional<std::string> target_name_fault(std::string_view name) {

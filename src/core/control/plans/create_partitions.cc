@@ -97,6 +97,10 @@ class PartitionCreator {
                     "With more partitions, transactional ids would get other coordinators, and their "
                     "transactions would hang.");
     }
+    if (topic.name == kShareStateTopic) {
+      return refuse(ErrorCode::kInvalidPartitions,
+                    "With more partitions, share groups would get other coordinators, and lose their state.");
+    }
     const int64_t additional = topic.count - present;
     if (topic.assignments && static_cast<int64_t>(topic.assignments->size()) != additional) {
       return refuse(ErrorCode::kInvalidReplicaAssignment,

@@ -78,6 +78,7 @@ TEST(SpaceUseOf, FollowsFromThePath) {
   EXPECT_EQ(space_use_of("__cluster_metadata-0-0/00000000000000000000.log"), SpaceUse::kRecords);
   EXPECT_EQ(space_use_of("orders-0/00000000000000000000.log.cleaned"), SpaceUse::kCompaction);
   EXPECT_EQ(space_use_of("orders-0/"), SpaceUse::kGrowth);
+  EXPECT_EQ(space_use_of("__share_group_state-7/00000000000000000000.log"), SpaceUse::kGroups);
   EXPECT_EQ(space_use_of("__transaction_state-7/00000000000000000000.log"), SpaceUse::kGroups);
   EXPECT_EQ(space_use_of("__consumer_offsets-7/00000000000000000000.log"), SpaceUse::kGroups);
   EXPECT_EQ(space_use_of("orders-0/00000000000000000000.timeindex"), SpaceUse::kIndexes);
