@@ -5,6 +5,7 @@
 #include "groups/shard_groups.h"
 #include "links/shard_links.h"
 #include "replication/shard_replicas.h"
+#include "share_state/shard_share_states.h"
 #include "transactions/shard_transactions.h"
 
 namespace tributary::broker {
@@ -13,6 +14,7 @@ namespace {
 
 std::unique_ptr<Shard> make_shard(Services& services, size_t index) {
   auto shard = std::make_unique<Shard>(services.node, index);
+  auto share_states = std::make_unique<ShardShareStates>(*shard, services.share_states);
   auto groups = std::make_unique<ShardGroups>(*shard, services.groups);
   auto transactions = std::make_unique<ShardTransactions>(*shard, services.transactions);
   auto archive = std::make_unique<ShardArchive>(*shard, services.archive);
@@ -20,15 +22,17 @@ std::unique_ptr<Shard> make_shard(Services& services, size_t index) {
   auto replicas = std::make_unique<ShardReplicas>(*shard, services.controller, services.partitions,
                                                   find_archived_producers);
   ShardParts parts;
+  parts.share_states = share_states.get();
   parts.groups = groups.get();
   parts.transactions = transactions.get();
-  parts.coordinators = {groups.get(), transactions.get()};
+  parts.coordinators = {groups.get(), transactions.get(), share_states.get()};
   parts.archive = archive.get();
   parts.links = links.get();
   parts.roles = parts.replicas = replicas.get();
   parts.traffic = &services.activity.traffic_of(index);
   parts.services = &services;
   parts.controller = &services.controller;
+  parts.all.push_back(std::move(share_states));
   parts.all.push_back(std::move(groups));
   parts.all.push_back(std::move(transactions));
   parts.all.push_back(std::move(links));

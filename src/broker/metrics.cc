@@ -482,6 +482,7 @@ std::string render_broker_metrics(Services& services, BrokerState state) {
     services.node.security->report(sink);
     show_storage(sink, services);
     show_files(sink, services.disks.fs);
+    show_share_states(sink, services.share_states);
     show_groups(sink, services.groups);
     show_transactions(sink, services.transactions);
     if (services.node.knows_cluster) show_node(sink, services);

@@ -224,6 +224,18 @@ void fill(const DescribeTransactionsRequest& request, DescribeTransactionsRespon
     marker.add(response.transaction_states).transactional_id = id;
 }
 
+// For the five APIs of the share coordinator.
+template <typename Message, typename Response>
+  requires(Message::kKey >= ApiKey::kInitializeShareGroupState &&
+           Message::kKey <= ApiKey::kReadShareGroupStateSummary)
+void fill(const Message& request, Response& response, Marker& marker) {
+  for (const auto& topic : request.topics) {
+    response.results.push_back({.topic_id = topic.topic_id});
+    for (const auto& asked : topic.partitions)
+      marker.add(response.results.back().partitions).partition = asked.partition;
+  }
+}
+
 // ---- the cluster
 
 template <typename Requested, typename Answered>

@@ -7,6 +7,7 @@
 #include "api/handler.h"
 #include "api/handlers.h"
 #include "api/modern_groups.h"
+#include "api/share_state_handlers.h"
 #include "api/transaction_handlers.h"
 #include "security/no_login_due.h"
 #include "tributary/wire/messages/add_raft_voter.h"
@@ -83,6 +84,10 @@ template <typename Message>
 constexpr Api for_tokens(Requirement needs) {
   return forwarded(handled<Message, &forward_token_request<Message>>(needs));
 }
+template <share::Verb kVerb>
+constexpr Api for_share_state(Requirement needs) {
+  return handled<typename StateApi<kVerb>::Request, &serve_share_state<kVerb>>(needs);
+}
 
 namespace table {
 
@@ -104,7 +109,8 @@ constexpr auto kEarlier = std::to_array<Api>({
     handled<MetadataRequest, &metadata>(named("DESCRIBE on topic; to create it, CREATE")),
     pipelined(handled<OffsetCommitRequest, &offset_commit>(named("READ on group and topic"))),
     handled<OffsetFetchRequest, &offset_fetch>(named("DESCRIBE on group and topic")),
-    handled<FindCoordinatorRequest, &find_coordinator>(named("DESCRIBE on group or transactional id")),
+    handled<FindCoordinatorRequest, &find_coordinator>(
+        named("DESCRIBE on group or transactional id; a broker CLUSTER_ACTION")),
     parked<JoinGroupRequest, &join_group>(named("READ on group")),
     handled<HeartbeatRequest, &heartbeat>(named("READ on group")),
     handled<LeaveGroupRequest, &leave_group>(named("READ on group")),
@@ -168,6 +174,11 @@ constexpr auto kLater = std::to_array<Api>({
     answered<DescribeTopicPartitionsRequest, &describe_topic_partitions>(named("DESCRIBE on topic")),
     in_clusters(forwarded<AddRaftVoterRequest>(cluster(kAlter))),
     in_clusters(forwarded<RemoveRaftVoterRequest>(cluster(kAlter))),
+    for_share_state<share::Verb::kInitialize>(cluster(kClusterAction)),
+    for_share_state<share::Verb::kRead>(cluster(kClusterAction)),
+    for_share_state<share::Verb::kWrite>(cluster(kClusterAction)),
+    for_share_state<share::Verb::kDelete>(cluster(kClusterAction)),
+    for_share_state<share::Verb::kSummarize>(cluster(kClusterAction)),
     handled<StreamsGroupHeartbeatRequest, &streams_group_heartbeat>(
         named("READ on group, DESCRIBE on topic; to create it, CREATE")),
     handled<StreamsGroupDescribeRequest, &streams_group_describe>(named("DESCRIBE on group and topic")),

@@ -1,6 +1,6 @@
-// FindCoordinator. Returns the leader of the key's partition of __consumer_offsets or __transaction_state.
-// The first request creates that topic, and gets its response when the topic exists, if that does not take
-// long.
+// FindCoordinator. Returns the leader of the key's partition of __consumer_offsets, __transaction_state or
+// __share_group_state. The first request creates that topic, and gets its response when the topic exists, if
+// that does not take long.
 #include "api/answer_in_time.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
@@ -10,6 +10,7 @@
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/control/supported_features.h"
+#include "tributary/share/state.h"
 
 namespace tributary::broker {
 namespace {
@@ -19,7 +20,9 @@ using FoundCoordinator = wire::FindCoordinatorResponse::Coordinator;
 
 constexpr int8_t kGroup = 0;
 constexpr int8_t kTransaction = 1;
+constexpr int8_t kSharePartition = 2;
 constexpr int16_t kFirstWithKeys = 4;
+constexpr int16_t kFirstWithSharePartitions = 6;
 
 FoundCoordinator refusal(std::string_view key, ErrorCode error, std::string_view why) {
   FoundCoordinator answer;
@@ -61,6 +64,31 @@ FoundCoordinator leader_of(Request& request, const control::Image& image, const 
   answer.host = endpoint->host;
   answer.port = endpoint->port;
   return answer;
+}
+
+FoundCoordinator share_coordinator_of(Request& request, const control::Image& image, std::string_view text) {
+  if (request.version() < kFirstWithSharePartitions)
+    return refusal(text, ErrorCode::kInvalidRequest, "Share coordinators need version 6 of this request");
+  const std::optional<share::Key> key = share::Key::parse(text);
+  if (!key) return refusal(text, ErrorCode::kInvalidRequest, "The key is not GROUP:TOPIC-ID:PARTITION");
+  FoundCoordinator found =
+      leader_of(request, image, image.find_topic(control::kShareStateTopic), key->text());
+  found.key = text;
+  return found;
+}
+
+// Returns the kind of coordinator whose topic the request may create, or null.
+Coordinators::Kind* kind_to_create(const Request& request, const wire::FindCoordinatorRequest& message) {
+  Services& services = request.services();
+  if (message.key_type == kGroup) return &services.groups.kind;
+  if (message.key_type == kTransaction)
+    return reason_against_transactions(*request.shard().image()).empty() ? &services.transactions.kind
+                                                                         : nullptr;
+  const auto is_valid = [](std::string_view key) { return share::Key::parse(key).has_value(); };
+  const bool wants_shares = message.key_type == kSharePartition &&
+                            request.version() >= kFirstWithSharePartitions &&
+                            std::ranges::any_of(message.coordinator_keys, is_valid);
+  return wants_shares ? &services.share_states.kind : nullptr;
 }
 
 // Returns the right that a key of this type needs.
@@ -106,6 +134,7 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
       transactions || message.key_type != kTransaction ? "" : reason_against_transactions(*image);
   const auto find = [&](std::string_view key) {
     if (message.key_type == kGroup) return leader_of(request, *image, image->find_topic(kOffsetsTopic), key);
+    if (message.key_type == kSharePartition) return share_coordinator_of(request, *image, key);
     if (message.key_type != kTransaction)
       return refusal(key, ErrorCode::kInvalidRequest,
                      "This broker does not support that type of coordinator");
@@ -132,7 +161,6 @@ void answer(Request& request, const wire::FindCoordinatorRequest& message) {
 }  // namespace
 
 void find_coordinator(RequestPtr request, const wire::FindCoordinatorRequest& message) {
-  Services& services = request->services();
   const Answer found = [asked = message](Request& now) { answer(now, asked); };
   if (!may_find_some(*request, message)) return answer(*request, message);
   if (request->shard().replicas().is_replaced()) {
@@ -140,13 +168,10 @@ void find_coordinator(RequestPtr request, const wire::FindCoordinatorRequest& me
       deny_coordinators(now, message, response);
     });
   }
-  const control::Image& image = *request->shard().image();
-  Coordinators::Kind& kind = message.key_type == kGroup ? services.groups.kind : services.transactions.kind;
-  if (image.find_topic(kind.view.kind().topic)) return answer(*request, message);
-  const bool may_create = message.key_type == kGroup ||
-                          (message.key_type == kTransaction && reason_against_transactions(image).empty());
-  if (!may_create) return answer(*request, message);
-  kind.topic.ensure([found, end = answer_in_time(std::move(request), found)] { end(found); });
+  Coordinators::Kind* kind = kind_to_create(*request, message);
+  if (kind == nullptr || request->shard().image()->find_topic(kind->view.kind().topic))
+    return answer(*request, message);
+  kind->topic.ensure([found, end = answer_in_time(std::move(request), found)] { end(found); });
 }
 
 }  // namespace tributary::broker

@@ -7,6 +7,7 @@
 #include "controller/controller_service.h"
 #include "declarations/declaration_keeper.h"
 #include "security/node_security.h"
+#include "share_state/share_state_service.h"
 #include "transactions/transaction_service.h"
 #include "tributary/broker/broker.h"
 
@@ -25,6 +26,7 @@ struct Services {
   ControllerService controller;
   PartitionService partitions{cluster, disks};
   Coordinators coordinators{partitions};
+  ShareStateService share_states{node, coordinators};
   GroupService groups{partitions, coordinators};
   TransactionService transactions{cluster, coordinators};
   TrafficSampler activity{node, shard_count};

@@ -5,14 +5,13 @@
 
 namespace tributary::broker {
 
-constexpr std::string_view kSenderClientId = "broker-transactions";
-
 void BatchSender::pump(NodeId broker) {
   Peer& peer = peers_.at(broker);
   if (broker == shard_.node().node_id) {
     for (const auto& batch : std::exchange(peer.queue, {})) batch->run_here(shard_);
     return;
   }
+  peer.lanes.resize(protocol_.connections);
   for (Lane& lane : peer.lanes) {
     if (lane.batch || peer.queue.empty()) continue;
     lane.batch = std::move(peer.queue.front());
@@ -29,7 +28,7 @@ void BatchSender::send(NodeId broker, Lane& lane) {
   const Endpoint address{at->listener, at->host, at->port};
   if (!lane.socket) {
     lane.socket = std::make_shared<net::PeerSocket>(
-        shard_, client::ChannelOptions{.client_id = std::string(kSenderClientId),
+        shard_, client::ChannelOptions{.client_id = std::string(protocol_.client_id),
                                        .security = shard_.node().to_brokers,
                                        .asks_versions = true});
   }
@@ -43,7 +42,7 @@ void BatchSender::send(NodeId broker, Lane& lane) {
         });
   }
   const int32_t correlation = correlation_ = correlation_ % (1 << 30) + 1;
-  auto frame = wire::frame_request(protocol_.key, lane.version, correlation, kSenderClientId,
+  auto frame = wire::frame_request(protocol_.key, lane.version, correlation, protocol_.client_id,
                                    [&](wire::Writer& out) { lane.batch->encode(out, lane.version); });
   lane.socket->exchange(address, std::move(frame), protocol_.timeout_ms,
                         [this, broker, &lane, correlation](Result<ByteView> response) {

@@ -1,9 +1,9 @@
 // Sends requests of one API from a shard to the brokers of the cluster. What a turn has for one broker goes
 // in one request. Each broker gets a few connections, so that one slow partition does not hold up all others.
 #pragma once
-#include <array>
 #include <deque>
 #include <map>
+#include <vector>
 
 #include "shard/shard.h"
 #include "tributary/net/peer_socket.h"
@@ -26,6 +26,9 @@ class BatchSender {
     wire::ApiKey key;
     int16_t min_version, max_version;
     int64_t timeout_ms;
+    std::string_view client_id = "broker-transactions";
+    size_t connections = 4;    // to each broker, at most
+    size_t open_requests = 1;  // an item may join so many of the newest waiting requests
   };
   BatchSender(Shard& shard, Protocol protocol) : shard_(shard), protocol_(protocol) {}
 
@@ -34,7 +37,9 @@ class BatchSender {
   void add(NodeId broker, Item&... item) {
     if (stopped_) return;
     auto& queue = peers_[broker].queue;
-    if (!queue.empty() && static_cast<Kind&>(*queue.back()).add(item...)) return;
+    for (size_t age = 0; age < std::min(queue.size(), protocol_.open_requests); ++age) {
+      if (static_cast<Kind&>(*queue[queue.size() - 1 - age]).add(item...)) return;
+    }
     auto batch = std::make_unique<Kind>();
     batch->add(item...);
     queue.push_back(std::move(batch));
@@ -52,7 +57,7 @@ class BatchSender {
   };
   struct Peer {
     std::deque<std::unique_ptr<Batch>> queue;
-    std::array<Lane, 4> lanes;
+    std::vector<Lane> lanes;  // gets its size once
   };
 
   void pump(NodeId broker);

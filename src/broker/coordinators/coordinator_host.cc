@@ -150,6 +150,10 @@ void CoordinatorHost::came_up(const Status& status) {
     return make_anew(partition_->log().start_offset() - 1);
   }
   if (!status) return fail(status.error());
+  read_active();
+}
+
+void CoordinatorHost::read_active() {
   log_->read<coordinator::View>([](coordinator::View& view, int32_t index) { return view.active_ids(index); },
                                 [this](const auto& active_ids) { start(active_ids); });
 }

@@ -46,8 +46,11 @@ class CoordinatorHost : public replica::ProgressObserver,
   using Loaded = std::function<void(wire::ErrorCode)>;
   void when_loaded(Loaded loaded);
   CoordinatorLog& log() { return *log_; }
+  void start(const Result<std::vector<std::string>>& active_ids);
 
  private:
+  // Reads from the view what a new coordinator needs at once, and then calls start().
+  virtual void read_active();
   virtual void start_coordinator(const std::vector<std::string>& active_ids) = 0;
   virtual void destroy_coordinator() = 0;
 
@@ -66,7 +69,6 @@ class CoordinatorHost : public replica::ProgressObserver,
   Status drop_view() const;
   void bring_up(Offset applied);
   void came_up(const Status& status);
-  void start(const Result<std::vector<std::string>>& active_ids);
   void say_loaded() const;
   void fail(const Error& error);
   void answer_waiting();

@@ -1,4 +1,4 @@
-// All that tells the coordinators of groups from those of transactions, for the code that runs both.
+// All that tells one kind of coordinator from the others, for the code that runs them all.
 #pragma once
 #include <memory>
 #include <string_view>
@@ -18,6 +18,9 @@ struct CoordinatorKind {
   std::string_view min_isr_setting;  // empty: the topic has the cluster's default
   std::string_view load_buffer_setting;
   Result<ViewPtr> (*open_view)(const std::string& directory, const coordinator::View::Options& options);
+  // If not, a record builds on the earlier ones of its key, and the coordinator moves the log's start.
+  bool is_compacted = true;
+  bool is_optional = false;  // the view gets its directory only when it is first needed
 };
 
 }  // namespace tributary::broker

@@ -35,13 +35,17 @@ int16_t CoordinatorTopic::replicas() const {
 std::map<std::string, std::string> CoordinatorTopic::configs(int16_t replicas) const {
   const config::Values& values = *node_.values;
   std::map<std::string, std::string> configs{
-      {"cleanup.policy", "compact"},
+      {"cleanup.policy", kind_.is_compacted ? "compact" : "delete"},
       {"compression.type", "producer"},
       {"segment.bytes", std::to_string(values.get_int(setting("segment.bytes")))}};
   if (kind_.min_isr_setting.empty()) return configs;
   configs["min.insync.replicas"] =
       std::to_string(std::min<int32_t>(values.get_int(kind_.min_isr_setting), replicas));
-  configs["unclean.leader.election.enable"] = "false";
+  if (kind_.is_compacted) {
+    configs["unclean.leader.election.enable"] = "false";
+  } else {
+    configs["retention.ms"] = "-1";
+  }
   return configs;
 }
 

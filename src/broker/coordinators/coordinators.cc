@@ -9,12 +9,16 @@ Coordinators::Kind::Kind(PartitionService& partitions, const CoordinatorKind& ki
       view(partitions, kind, fmt::format("{}/{}s", state_directory(*partitions.node.values), kind.name)) {}
 
 Status Coordinators::check_directories() {
-  for (Kind& kind : kinds_) TRIBUTARY_TRY(kind.view.check_directory());
+  for (Kind& kind : kinds_) {
+    if (!kind.view.kind().is_optional) TRIBUTARY_TRY(kind.view.check_directory());
+  }
   return {};
 }
 
 Status Coordinators::give_up() {
-  for (Kind& kind : kinds_) TRIBUTARY_TRY(kind.view.give_up());
+  for (Kind& kind : kinds_) {
+    if (kind.view.kind().is_compacted) TRIBUTARY_TRY(kind.view.give_up());
+  }
   return {};
 }
 

@@ -1,4 +1,4 @@
-// The broker's view of groups, or of transactions. All partitions of that topic on this broker share it. It
+// The broker's view for one kind of coordinator. All partitions of that topic on this broker share it. It
 // is opened on the disk pool when it is first needed, so a broker that coordinates nothing has none.
 //
 // It is flushed in rounds. The shards stop applying changes (ShardCoordinators::hold) and sync their logs up

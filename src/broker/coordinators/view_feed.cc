@@ -33,7 +33,8 @@ void ViewFeed::start(Offset applied, std::function<void(const Status&)> done) {
 void ViewFeed::add(std::vector<coordinator::Record> records, Offset first, Offset last) {
   if (partition_ == nullptr || (!behind_ && last < next_)) return;
   if (behind_ || first != next_) return add_unread();  // there are other records in between
-  for (coordinator::Record& record : records) fresh_.add(std::move(record), first++);
+  const auto collect = view_.kind().is_compacted ? &FreshRecords::replace : &FreshRecords::append;
+  for (coordinator::Record& record : records) (fresh_.*collect)(std::move(record), first++);
   TRIBUTARY_ASSERT(first == last + 1, "the batch has other records than the log");
   next_ = last + 1;
   if (fresh_.bytes() > kTooMuchFresh) fall_behind();

@@ -1,7 +1,7 @@
 // Keeps the view of one partition of a coordinator's topic up to date with its log, and reads from it. Lives
 // on the partition's shard. Its work on the view runs on the disk pool, one piece at a time.
 //
-// Records of the coordinator are collected here when they become visible, only the newest for each key. They
+// Records of the coordinator are collected here when they become visible. They
 // are applied when a question arrives, when there are many, or after a second. If they are not everything (at
 // start, after records of a transaction or from somebody else, or after too many records), the view is
 // behind, and the log is read from the view's position, at the same occasions.

@@ -4,7 +4,7 @@
 
 namespace tributary::broker {
 
-void FreshRecords::add(coordinator::Record record, Offset offset) {
+void FreshRecords::replace(coordinator::Record record, Offset offset) {
   const size_t key_bytes = record.key.size();
   const auto [at, added] = newest_.try_emplace(std::move(record.key));
   Newest& newest = at->second;
@@ -14,11 +14,19 @@ void FreshRecords::add(coordinator::Record record, Offset offset) {
   newest = {offset, std::move(record.value)};
 }
 
+void FreshRecords::append(coordinator::Record record, Offset offset) {
+  bytes_ += sizeof(record) + record.key.size() + (record.value ? record.value->size() : 0);
+  in_order_.emplace_back(offset, std::move(record));
+}
+
 Status FreshRecords::apply_to(coordinator::View& view, int32_t partition,
                               const coordinator::ViewPosition& position) const {
   const auto changes = view.begin(partition);
   for (const auto& [key, newest] : newest_) {
     TRIBUTARY_TRY(changes->add(coordinator::LogRecord{newest.offset, key, newest.value, kNoProducer}));
+  }
+  for (const auto& [offset, record] : in_order_) {
+    TRIBUTARY_TRY(changes->add(coordinator::LogRecord{offset, record.key, record.value, kNoProducer}));
   }
   return view.apply(*changes, position);
 }

@@ -18,11 +18,13 @@ namespace tributary::broker {
 using ViewAnswer = std::function<void()>;
 using ViewQuestion = std::function<ViewAnswer(const Result<coordinator::View*>& view)>;
 
-// Visible records that are not applied yet, only the newest for each key.
+// Visible records that are not applied yet.
 class FreshRecords {
  public:
-  void add(coordinator::Record record, Offset offset);
-  bool empty() const { return newest_.empty(); }
+  // All records of a topic go the same way: only the newest for each key is kept, or all in their order.
+  void replace(coordinator::Record record, Offset offset);
+  void append(coordinator::Record record, Offset offset);
+  bool empty() const { return newest_.empty() && in_order_.empty(); }
   size_t bytes() const { return bytes_; }
   Status apply_to(coordinator::View& view, int32_t partition,
                   const coordinator::ViewPosition& position) const;
@@ -38,6 +40,7 @@ class FreshRecords {
     }
   };
   std::unordered_map<std::vector<uint8_t>, Newest, KeyHash> newest_;
+  std::vector<std::pair<Offset, coordinator::Record>> in_order_;
   size_t bytes_ = 0;
 };
 

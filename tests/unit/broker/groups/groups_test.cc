@@ -59,7 +59,7 @@ TEST_P(Groups, FindCoordinator_FirstOne_MakesTheTopicAndNamesThisBroker) {
 }
 
 TEST_P(Groups, FindCoordinator_OfWhatIsNotBuilt_EndsTheClient) {
-  EXPECT_EQ(find_coordinator(client_, "g:AAAAAAAAAAAAAAAAAAAAAQ:0", 2, 6), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(find_coordinator(client_, "g:AAAAAAAAAAAAAAAAAAAAAQ:0", 3, 6), ErrorCode::kInvalidRequest);
 }
 
 TEST_P(Groups, WithoutTheTopic_RequestsAreToldToLookForTheCoordinator) {
