@@ -1,21 +1,11 @@
-import java.util.EnumSet;
-import java.util.Set;
 import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.metadata.MetadataRecordType;
 
 /** Prints a vector of every message, version and variant that tests/unit/wire/golden_test.cc checks. */
 public final class GoldenMessages {
-  private static final Set<ApiMessageType> LEFT_OUT = EnumSet.of(
-      ApiMessageType.SHARE_GROUP_HEARTBEAT, ApiMessageType.SHARE_GROUP_DESCRIBE, ApiMessageType.SHARE_FETCH,
-      ApiMessageType.SHARE_ACKNOWLEDGE, ApiMessageType.INITIALIZE_SHARE_GROUP_STATE,
-      ApiMessageType.READ_SHARE_GROUP_STATE, ApiMessageType.WRITE_SHARE_GROUP_STATE,
-      ApiMessageType.DELETE_SHARE_GROUP_STATE, ApiMessageType.READ_SHARE_GROUP_STATE_SUMMARY,
-      ApiMessageType.DESCRIBE_SHARE_GROUP_OFFSETS, ApiMessageType.ALTER_SHARE_GROUP_OFFSETS,
-      ApiMessageType.DELETE_SHARE_GROUP_OFFSETS);
-
   public static void main(String[] args) throws Exception {
     for (ApiMessageType api : ApiMessageType.values()) {
-      if (LEFT_OUT.contains(api) || api.highestSupportedVersion(true) < 0) continue;
+      if (api.highestSupportedVersion(true) < 0) continue;
       MessageVectors.print(api.name + "Request", api::newRequest);
       MessageVectors.print(api.name + "Response", api::newResponse);
     }

@@ -221,7 +221,7 @@ TEST(ApiTable, Lookup_FindsOnlyWhatIsThere) {
   EXPECT_EQ(find_api(4), nullptr);
   EXPECT_EQ(find_api(-1), nullptr);
   EXPECT_TRUE(std::ranges::is_sorted(all_apis(), {}, &ApiInfo::key));
-  EXPECT_EQ(all_apis().size(), 78u);
+  EXPECT_EQ(all_apis().size(), 92u);
   for (const ApiInfo& api : all_apis()) EXPECT_EQ(api_name(api.key), api.name);
   EXPECT_EQ(api_name(ApiKey{95}), "Unknown");
   EXPECT_EQ(api_name(ApiKey{-1}), "Unknown");
