@@ -96,7 +96,7 @@ struct RequestInfo {
   int16_t version = 0;
   std::string_view client_id;
   std::string_view client_host;  // "/127.0.0.1", as Kafka writes it
-  // Makes an OffsetCommit a TxnOffsetCommit of that version. The caller has just verified that this partition
+  // Makes an OffsetCommit a TxnOffsetCommit. The caller has just verified that this partition
   // is in the transaction.
   std::optional<Transaction> transaction = {};
   // Limits the topics that a regular expression finds. Null allows all.

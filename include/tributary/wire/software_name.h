@@ -1,4 +1,4 @@
-// The name and version of a client's software in ApiVersions (KIP-511).
+// What a client says about itself in ApiVersions, such as the name and version of its software (KIP-511).
 #pragma once
 #include <algorithm>
 #include <string_view>
@@ -16,7 +16,9 @@ inline bool is_software_name(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [&](char c) { return alnum(c) || c == '-' || c == '.'; });
 }
 
-inline bool names_its_software(const ApiVersionsRequest& request, int16_t version) {
+// A client names the cluster and the node that it wants to reach (KIP-1242), or neither.
+inline bool is_well_formed(const ApiVersionsRequest& request, int16_t version) {
+  if (request.cluster_id.has_value() != (request.node_id != -1)) return false;
   return version < 3 || (is_software_name(request.client_software_name) &&
                          is_software_name(request.client_software_version));
 }

@@ -44,6 +44,16 @@ void add_apis(wire::ApiVersionsResponse& response, bool in_cluster,
   }
 }
 
+// A client that has reached another node than it wanted goes back to its bootstrap servers (KIP-1242).
+ErrorCode fault_of_greeting(Request& request, const wire::ApiVersionsRequest& message) {
+  if (!wire::is_well_formed(message, request.version())) return ErrorCode::kInvalidRequest;
+  const Node& node = request.node();
+  if (!message.cluster_id ||
+      (message.cluster_id == node.cluster_id && NodeId{message.node_id} == node.node_id))
+    return ErrorCode::kNone;
+  return ErrorCode::kRebootstrapRequired;
+}
+
 // The request must be released on its own shard.
 void answer_probe(RequestPtr request, std::string_view question) {
   auto& services = request->services();
@@ -73,8 +83,8 @@ void api_versions(RequestPtr request) {
   wire::ApiVersionsRequest message;
   wire::Reader reader(request->body());
   if (!message.decode(reader, version)) return request->reject_malformed();
-  if (!wire::names_its_software(message, version)) {
-    response.error_code = ErrorCode::kInvalidRequest;
+  response.error_code = fault_of_greeting(*request, message);
+  if (response.error_code != ErrorCode::kNone) {
     request->count_error();
     return request->respond(response);
   }

@@ -77,8 +77,7 @@ void describe_modern(RequestPtr request, const Message& message, GroupType type)
   Shard& home = request->shard();
   if (const std::string why = why_off(home, type); !why.empty())
     return request->refuse(ErrorCode::kUnsupportedVersion, why);
-  const auto finish = [operations = message.include_authorized_operations](Request& asked,
-                                                                           std::vector<Part> groups) {
+  const auto finish = [message](Request& asked, std::vector<Part> groups) {
     const Access access = asked.access();
     for (Part& group : groups) {
       if (!access.is_unlimited() && !may_describe_all(access, topics_used_by(group))) {
@@ -86,8 +85,13 @@ void describe_modern(RequestPtr request, const Message& message, GroupType type)
                  .error_message = "The group uses a topic that this user may not describe.",
                  .group_id = group.group_id};
       }
-      if (operations && group.error_code == ErrorCode::kNone)
+      if (group.error_code != ErrorCode::kNone) continue;
+      if (message.include_authorized_operations)
         group.authorized_operations = access.operations_on(AclResource::group(group.group_id));
+      if constexpr (requires { message.include_topology_description; }) {
+        constexpr int8_t kNotStored = 1;
+        if (message.include_topology_description) group.topology_description_status = kNotStored;
+      }
     }
     asked.respond(Response{.groups = std::move(groups)});
   };
@@ -164,6 +168,13 @@ void streams_group_heartbeat(RequestPtr request, wire::StreamsGroupHeartbeatRequ
                                                     create_streams_topics(request, response);
                                                   });
                  });
+}
+
+// Kafka hands these descriptions to a plug-in (KIP-1331). Without one it asks no member for them.
+void streams_topology_update(RequestPtr request,
+                             const wire::StreamsGroupTopologyDescriptionUpdateRequest& message) {
+  if (admit_heartbeat(*request, GroupType::kStreams, message.group_id))
+    request->refuse(ErrorCode::kUnsupportedVersion, "This broker keeps no descriptions of topologies.");
 }
 
 void consumer_group_describe(RequestPtr request, const wire::ConsumerGroupDescribeRequest& message) {

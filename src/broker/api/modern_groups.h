@@ -2,11 +2,14 @@
 #pragma once
 #include "shard/request.h"
 #include "tributary/group/coordinator.h"
+#include "tributary/wire/messages/streams_group_topology_description_update.h"
 
 namespace tributary::broker {
 
 void consumer_group_heartbeat(RequestPtr request, wire::ConsumerGroupHeartbeatRequest& message);
 void streams_group_heartbeat(RequestPtr request, wire::StreamsGroupHeartbeatRequest& message);
+void streams_topology_update(RequestPtr request,
+                             const wire::StreamsGroupTopologyDescriptionUpdateRequest& message);
 void consumer_group_describe(RequestPtr request, const wire::ConsumerGroupDescribeRequest& message);
 void streams_group_describe(RequestPtr request, const wire::StreamsGroupDescribeRequest& message);
 

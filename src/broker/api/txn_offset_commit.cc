@@ -22,9 +22,19 @@ class TxnCommit : public std::enable_shared_from_this<TxnCommit> {
                 .member_id = message.member_id,
                 .group_instance_id = message.group_instance_id} {
     info_.transaction = {ProducerId{message.producer_id}, message.producer_epoch};
+    const bool by_id = request_->version() >= kByIdSince;
+    if (by_id) info_.version = kLikeOffsetCommit;
     const Access access = request_->access();
-    for (const auto& topic : message.topics)
-      access.authorize(AclOperation::kRead, AclResource::topic(topic.name)) ? add(topic) : deny(topic);
+    for (const auto& topic : message.topics) {
+      const std::string_view name = by_id ? topic_name_of(*request_, topic.topic_id) : topic.name;
+      if (by_id && name.empty()) {
+        deny(topic, ErrorCode::kUnknownTopicId);
+      } else if (access.authorize(AclOperation::kRead, AclResource::topic(name))) {
+        add(topic, name);
+      } else {
+        deny(topic, ErrorCode::kTopicAuthorizationFailed);
+      }
+    }
   }
 
   void start() {
@@ -37,10 +47,12 @@ class TxnCommit : public std::enable_shared_from_this<TxnCommit> {
 
  private:
   using Topic = wire::TxnOffsetCommitRequest::TxnOffsetCommitRequestTopic;
-  static constexpr int16_t kRetriesLoadsSince = 2, kAbortableSince = 4, kAddsSince = 5;
+  static constexpr int16_t kRetriesLoadsSince = 2, kAbortableSince = 4, kAddsSince = 5, kByIdSince = 6;
+  // The version of OffsetCommit that has the same topic ids and errors as kByIdSince (KIP-1319).
+  static constexpr int16_t kLikeOffsetCommit = 10;
 
-  void add(const Topic& topic) {
-    commit_.topics.push_back({.name = topic.name});
+  void add(const Topic& topic, std::string_view name) {
+    commit_.topics.push_back({.name = name, .topic_id = topic.topic_id});
     for (const auto& one : topic.partitions) {
       commit_.topics.back().partitions.push_back({.partition_index = one.partition_index,
                                                   .committed_offset = one.committed_offset,
@@ -49,11 +61,10 @@ class TxnCommit : public std::enable_shared_from_this<TxnCommit> {
     }
   }
 
-  void deny(const Topic& topic) {
-    response_.topics.push_back({.name = topic.name});
+  void deny(const Topic& topic, ErrorCode error) {
+    response_.topics.push_back({.name = topic.name, .topic_id = topic.topic_id});
     for (const auto& one : topic.partitions)
-      response_.topics.back().partitions.push_back(
-          {one.partition_index, ErrorCode::kTopicAuthorizationFailed, {}});
+      response_.topics.back().partitions.push_back({one.partition_index, error, {}});
   }
 
   void verify(Shard& there) {
@@ -84,7 +95,7 @@ class TxnCommit : public std::enable_shared_from_this<TxnCommit> {
 
   void respond(Shard& there, const wire::OffsetCommitResponse& committed) {
     for (const auto& topic : committed.topics) {
-      response_.topics.push_back({.name = topic.name});
+      response_.topics.push_back({.name = topic.name, .topic_id = topic.topic_id});
       for (const auto& one : topic.partitions) {
         const bool is_unknown =
             one.error_code == ErrorCode::kCoordinatorLoadInProgress && info_.version < kRetriesLoadsSince;

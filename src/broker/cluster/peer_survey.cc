@@ -84,7 +84,7 @@ void PeerSurvey::begin_round() {
 
 // ApiVersions tells how far a broker has read the metadata log. A process that has ended leads nothing.
 void PeerSurvey::ask_offset(NodeId id) {
-  static const wire::ApiVersionsRequest kQuestion{"tributary", TRIBUTARY_VERSION, {}};
+  static const wire::ApiVersionsRequest kQuestion{"tributary", TRIBUTARY_VERSION};
   const Peer& peer = peers_.at(id);
   peer.survey->call<wire::ApiVersionsResponse>(
       peer.address, kQuestion, kSurveyTimeoutMs, [this, id](const wire::ApiVersionsResponse* answer) {

@@ -262,7 +262,7 @@ void QuorumNode::probe_broker(const control::BrokerImage& broker) {
 
 // The greeting is answer enough, and needs no login. A second handshake would only make a busy broker busier.
 void QuorumNode::ask_for_answer(NodeId id, const Endpoint& address, client::Security security) {
-  static const wire::ApiVersionsRequest kAnyRequest{"tributary", TRIBUTARY_VERSION, {}};
+  static const wire::ApiVersionsRequest kAnyRequest{"tributary", TRIBUTARY_VERSION};
   const auto [asked_at, is_first] = asked_brokers_.insert(join_address(address.host, address.port));
   if (!is_first) return;
   security.sasl.reset();

@@ -15,7 +15,7 @@ constexpr int64_t kSlowProbeMs = 500, kProbeRestMs = 40'000;
 // The request has a view of the text.
 struct SentProbe {
   std::string text;
-  wire::ApiVersionsRequest request{"tributary", TRIBUTARY_VERSION, {}};
+  wire::ApiVersionsRequest request{"tributary", TRIBUTARY_VERSION};
 };
 
 }  // namespace

@@ -14,6 +14,9 @@ using wire::ErrorCode;
 
 constexpr int32_t kHandshakeCorrelation = INT32_MAX;  // the owner's requests count from 1
 constexpr int16_t kHandshakeWithFrames = 1;
+// A server that does not know the version is asked in version 0, and then names no features. Version 5 has
+// nothing that is needed here.
+constexpr int16_t kVersionsWithFeatures = 4;
 constexpr size_t kShownLength = 300;
 
 tl::unexpected<Error> denied(std::string why) { return fail(Errc::kDenied, std::move(why)); }
@@ -60,10 +63,10 @@ Result<Response> Handshake::read(ByteView response) const {
   return fail(Errc::kCorruption, "it does not speak the Kafka protocol");
 }
 
-Frame Handshake::begin() { return ask_versions(wire::ApiVersionsRequest::kMaxVersion); }
+Frame Handshake::begin() { return ask_versions(kVersionsWithFeatures); }
 
 Frame Handshake::ask_versions(int16_t version) {
-  return ask(wire::ApiVersionsRequest{"tributary", TRIBUTARY_VERSION, {}}, version);
+  return ask(wire::ApiVersionsRequest{"tributary", TRIBUTARY_VERSION}, version);
 }
 
 Result<std::optional<Frame>> Handshake::take(ByteView response) {

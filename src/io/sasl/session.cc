@@ -94,8 +94,7 @@ class Session final : public ServerSession {
       return end(Route::Kind::kClose, "a second ApiVersions before the login");
     // A request that is answered with an error does not count.
     const auto asked = DecodedRequest<wire::ApiVersionsRequest>::decode(frame);
-    if (asked && wire::names_its_software(asked->body, asked->header.api_version))
-      state_ = State::kHasVersions;
+    if (asked && wire::is_well_formed(asked->body, asked->header.api_version)) state_ = State::kHasVersions;
     return {Route::Kind::kServe};
   }
 

@@ -46,13 +46,29 @@ TEST_P(Life, ApiVersions_EveryVersion_SaysTheSame) {
   Client client = broker.client();
   const wire::ApiVersionsRequest request = api_versions_request();
   std::set<size_t> counts;
-  for (int16_t version = 0; version <= 4; ++version) {
+  for (int16_t version = 0; version <= 5; ++version) {
     const auto reply = client.call<wire::ApiVersionsResponse>(request, version);
     ASSERT_TRUE(reply) << version;
     EXPECT_EQ(reply->error_code, ErrorCode::kNone);
     counts.insert(reply->api_keys.size());
   }
   EXPECT_EQ(counts.size(), 1u);
+}
+
+TEST_P(Life, ApiVersions_ForAnotherNode_SendsTheClientBackToItsBootstrapServers) {
+  RunningBroker broker(with());
+  Client client = broker.client();
+  const auto metadata = client.call<wire::MetadataResponse>(wire::MetadataRequest{}, 12);
+  const auto greet = [&](std::optional<std::string_view> cluster, int32_t node) {
+    const wire::ApiVersionsRequest request{"test", "1.0", cluster, node};
+    return client.call<wire::ApiVersionsResponse>(request, 5)->error_code;
+  };
+  const int32_t node = metadata->brokers.at(0).node_id;
+  EXPECT_EQ(greet(metadata->cluster_id, node), ErrorCode::kNone);
+  EXPECT_EQ(greet(metadata->cluster_id, node + 1), ErrorCode::kRebootstrapRequired);
+  EXPECT_EQ(greet("another", node), ErrorCode::kRebootstrapRequired);
+  EXPECT_EQ(greet(metadata->cluster_id, -1), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(greet(std::nullopt, node), ErrorCode::kInvalidRequest);
 }
 
 TEST_P(Life, ApiVersions_NamesTheLevelOfKRaftVersion) {

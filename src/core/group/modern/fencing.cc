@@ -45,8 +45,8 @@ ErrorCode ModernGroup::check_commit(const RequestInfo& info, const wire::OffsetC
     return ErrorCode::kNone;
   const ModernMember* member = find(request.member_id);
   if (member == nullptr) return ErrorCode::kUnknownMemberId;
-  const bool knows_epochs = !info.transaction && !member->profile.classic;
-  if (knows_epochs && info.version < kMemberEpochSince) return ErrorCode::kUnsupportedVersion;
+  const bool knows_epochs = !member->profile.classic && info.version >= kMemberEpochSince;
+  if (!knows_epochs && !member->profile.classic && !info.transaction) return ErrorCode::kUnsupportedVersion;
   if (epoch == member->progress.epoch || (epoch < member->progress.epoch && held_since(*member, request)))
     return ErrorCode::kNone;
   return knows_epochs ? ErrorCode::kStaleMemberEpoch : ErrorCode::kIllegalGeneration;

@@ -119,6 +119,24 @@ TEST_P(Transactions, RecordsAndOffsets_CountOnlyIfCommitted) {
   EXPECT_EQ(committed(*client_, "g", topic_, 0), 7);
 }
 
+TEST_P(Transactions, Offsets_AreCommittedByTopicId) {
+  const auto commit = [&](const Uuid& topic, std::string_view group, int32_t generation) {
+    wire::TxnOffsetCommitRequest request{"id", group, producer_, epoch_, generation};
+    request.topics.push_back({.topic_id = topic, .partitions = {{.committed_offset = 7}}});
+    return retried([&] {
+      const auto reply = client_->call<wire::TxnOffsetCommitResponse>(request, 6);
+      EXPECT_EQ(reply->topics.at(0).topic_id, topic);
+      return reply->topics.at(0).partitions.at(0).error_code;
+    });
+  };
+  EXPECT_EQ(commit(Uuid{}, "g", -1), ErrorCode::kUnknownTopicId);
+  EXPECT_EQ(commit(topic_.id, "missing", 3), ErrorCode::kGroupIdNotFound);
+  EXPECT_EQ(commit(topic_.id, "g", -1), ErrorCode::kNone);
+  EXPECT_EQ(end(true), ErrorCode::kNone);
+  await_state("CompleteCommit");
+  EXPECT_EQ(committed(*client_, "g", topic_, 0), 7);
+}
+
 TEST_P(Transactions, OpenOne_OutlivesARestart) {
   write_all(7);
   broker_.restart();
