@@ -18,7 +18,7 @@ bool has_own_rule(const security::Rules& rules, const security::Caller& caller, 
                          const security::Rule& rule = entry.rule;
                          found |= rule.principal != security::kEveryUser &&
                                   (rule.operation == operation || rule.operation == AclOperation::kAll) &&
-                                  (rule.host == caller.host || rule.host == security::kWildcard);
+                                  security::covers_host(rule.host, caller.host);
                        });
   return found;
 }

@@ -230,7 +230,7 @@ class DeclarationReader {
     const YamlNode* host = fields["host"];
     rule.host = security::address_text(host ? text(*host).value_or("*") : "*").value_or("");
     if (rule.host.empty())
-      error(host->position, "expected an IP address; rules know neither names nor networks");
+      error(host->position, "expected an IP address or a network; rules know no host names");
     return rule;
   }
 

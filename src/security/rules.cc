@@ -1,5 +1,7 @@
 #include "tributary/security/rules.h"
 
+#include "tributary/security/host_address.h"
+
 namespace tributary::security {
 namespace {
 
@@ -24,15 +26,23 @@ bool grants_writing(const Rule& rule) {
          is_exactly_for(rule, AclOperation::kWrite);
 }
 
+// The key of a host in a tree. Only networks have keys that the bits of an address can begin with.
+std::string host_key(std::string_view host) {
+  if (is_network(host)) return std::string(HostBits(host).text());
+  return std::string(host.empty() || host.starts_with('/') ? "/none" : host);
+}
+
 // Visits what a tree by principal and host has for this caller.
 template <typename Tree, typename Visit>
-void for_caller(const Tree& by_principal, const Caller& caller, Visit visit) {
+void for_caller(const Tree& by_principal, const Caller& caller, bool has_networks, Visit visit) {
   for (const std::string_view principal : {std::string_view(caller.principal.text), kEveryUser}) {
     const auto* by_host = by_principal.find(principal);
     if (by_host == nullptr) continue;
     for (const std::string_view host : {std::string_view(caller.host), kWildcard}) {
       if (const auto* found = by_host->find(host)) visit(*found);
     }
+    if (has_networks)
+      by_host->for_each_prefix(HostBits(caller.host).text(), [&](const auto& found, bool) { visit(found); });
   }
 }
 
@@ -65,12 +75,12 @@ void Rules::update(const Entry& entry, const std::function<void(Entries&)>& chan
   if (type >= kTypes || (!is_literal && rule.pattern != AclPattern::kPrefixed)) return;
   by_resource_[type].update(rule.resource_name, [&](Patterns& patterns) {
     (is_literal ? patterns.literal : patterns.prefixed).update(rule.principal, [&](auto& by_host) {
-      by_host.update(rule.host, change);
+      by_host.update(host_key(rule.host), change);
     });
   });
   if (!grants_writing(rule)) return;
   writers_.update(rule.principal, [&](auto& by_host) {
-    by_host.update(rule.host, [&](ById& by_id) { by_id.update(key_of(entry.id), change); });
+    by_host.update(host_key(rule.host), [&](ById& by_id) { by_id.update(key_of(entry.id), change); });
   });
 }
 
@@ -79,6 +89,7 @@ void Rules::add(const Uuid& id, Rule rule) {
   const auto entry = std::make_shared<const Entry>(Entry{id, std::move(rule)});
   update(*entry, [&](Entries& entries) { entries.push_back(entry); });
   ++size_;
+  networks_ += is_network(entry->rule.host) ? 1 : 0;
 }
 
 void Rules::remove(const Uuid& id) {
@@ -87,6 +98,7 @@ void Rules::remove(const Uuid& id) {
   const std::shared_ptr<const Entry> entry = found->front();
   update(*entry, [&](Entries& entries) { std::erase(entries, entry); });
   --size_;
+  networks_ -= is_network(entry->rule.host) ? 1 : 0;
 }
 
 bool Rules::contains(const Uuid& id) const { return by_id_.find(key_of(id)) != nullptr; }
@@ -101,9 +113,10 @@ void Rules::for_each_match(const RuleFilter& filter, const Visit& visit) const {
       if (filter.matches(entry->rule)) visit(*entry);
     }
   };
+  const std::optional<std::string> host = filter.host ? std::optional(host_key(*filter.host)) : std::nullopt;
   const auto visit_pattern = [&](const ByCaller& by_principal) {
     for_selected(by_principal, filter.principal,
-                 [&](const auto& by_host) { for_selected(by_host, filter.host, visit_matching); });
+                 [&](const auto& by_host) { for_selected(by_host, host, visit_matching); });
   };
   for (const auto& by_name : by_resource_) {
     if (filter.pattern == AclPattern::kMatch && filter.resource_name) {
@@ -136,7 +149,7 @@ Rules::Finding Rules::find(const Caller& caller, AclOperation operation, AclReso
   for_covering(by_resource_.at(static_cast<size_t>(resource.type)), resource.name,
                [&](const ByCaller& rules) {
                  found.resource_has_rules = true;
-                 for_caller(rules, caller, weigh);
+                 for_caller(rules, caller, networks_ > 0, weigh);
                });
   return found;
 }
@@ -144,7 +157,7 @@ Rules::Finding Rules::find(const Caller& caller, AclOperation operation, AclReso
 bool Rules::denies_writing_all_of(const Caller& caller, const Rule& allowed) const {
   bool denied = false;
   const auto look_at = [&](const ByCaller& rules) {
-    for_caller(rules, caller, [&](const Entries& entries) {
+    for_caller(rules, caller, networks_ > 0, [&](const Entries& entries) {
       for (const auto& entry : entries)
         denied |= entry->rule.permission == AclPermission::kDeny &&
                   is_exactly_for(entry->rule, AclOperation::kWrite);
@@ -163,7 +176,7 @@ bool Rules::denies_writing_all_of(const Caller& caller, const Rule& allowed) con
 
 bool Rules::grant_writing_some_topic(const Caller& caller) const {
   bool granted = false;
-  for_caller(writers_, caller, [&](const ById& allowing) {
+  for_caller(writers_, caller, networks_ > 0, [&](const ById& allowing) {
     granted = granted || allowing.any_of([&](const Entries& only) {
       return !denies_writing_all_of(caller, only.front()->rule);
     });

@@ -63,6 +63,7 @@ class Rules {
   std::array<RadixTree<Patterns>, kTypes> by_resource_;  // by type, then by name
   RadixTree<RadixTree<ById>> writers_;                   // allowed to write to topics: by principal and host
   size_t size_ = 0;
+  size_t networks_ = 0;  // rules whose host is one
   uint64_t fingerprint_ = 0;
 };
 

@@ -7,6 +7,7 @@
 
 #include "tributary/base/random.h"
 #include "tributary/security/authorizer.h"
+#include "tributary/security/host_address.h"
 
 namespace tributary::security {
 namespace {
@@ -24,7 +25,7 @@ bool covers(const Rule& rule, AclResource resource) {
 
 bool is_about(const Rule& rule, const Caller& caller) {
   return (rule.principal == caller.principal.text || rule.principal == "User:*") &&
-         (rule.host == caller.host || rule.host == "*");
+         covers_host(rule.host, caller.host);
 }
 
 bool plainly_allowed(const Plain& all, bool by_default, const Caller& caller, AclOperation asked,
@@ -99,7 +100,8 @@ class RuleMaker {
             name(),
             pick({AclPattern::kLiteral, AclPattern::kPrefixed}),
             pick<std::string>({who.principal.text, who.principal.text, "User:*", "Group:*"}),
-            pick<std::string>({who.host, "*"}),
+            pick<std::string>(
+                {who.host, who.host, "*", "*", "10.0.0.0/29", "10.9.9.9/8", "10.0.0.0/8", "::/0", "/4", ""}),
             pick({operation(), operation(), kAll}),
             pick({AclPermission::kAllow, AclPermission::kAllow, AclPermission::kDeny})};
   }

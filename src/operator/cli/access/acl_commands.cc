@@ -24,7 +24,7 @@ void add_rule_parts(CLI::App& command, AclOptions& options) {
   add_list(command, "--tokens-of", options.token_owners, "PRINCIPAL",
            "The delegation tokens of a user, such as User:anna");
   command.add_flag("--prefix", options.prefix, "All resources whose names begin like this");
-  add_list(command, "--host", options.hosts, "ADDRESS", "IP address of the client");
+  add_list(command, "--host", options.hosts, "ADDRESS", "IP address or network of the client");
 }
 
 CLI::Option* add_principals(CLI::App& command, AclOptions& options) {

@@ -207,8 +207,7 @@ Result<AccessRules> rules_named(const AclOptions& options) {
   for (const std::string& given :
        options.hosts.empty() ? std::vector{std::string(kWildcard)} : options.hosts) {
     const auto host = security::address_text(given);
-    if (!host)
-      return wrong(fmt::format("'{}' is no IP address; rules know neither host names nor networks", given));
+    if (!host) return wrong(fmt::format("'{}' is no IP address or network; rules know no host names", given));
     for (const std::string& principal : options.principals) {
       for (const auto& [resource, operation] : rights)
         rules.insert({resource.type, std::string(resource.name), pattern_of(options, resource), principal,
@@ -252,7 +251,7 @@ Status add_open_uses(const std::vector<BrokerAccess>& brokers, AccessRules& rule
       if (decide_pattern({"", false}, named, use, use.operation).allowed) continue;
       for (Rule rule : rules) {
         if (rule.principal != use.principal || !covers_resource(rule, use) ||
-            (rule.host != kWildcard && rule.host != use.host))
+            !security::covers_host(rule.host, use.host))
           continue;
         rule.resource_name = use.resource_name;
         rule.pattern = use.pattern;
@@ -461,7 +460,8 @@ Result<std::vector<AclVerdict>> acl_check(Session& session, const AclOptions& op
     return rule.host != security::kWildcard && acl::is_about(rule, asked.front().principal);
   };
   if (options.hosts.empty() && std::ranges::any_of(judge.all, depends_on_host))
-    session.report.footnote("some rules of this user are for one host only; --host takes them into account");
+    session.report.footnote(
+        "some rules of this user are for certain hosts only; --host takes them into account");
   return verdicts;
 }
 

@@ -6,6 +6,7 @@
 #include "common/wording.h"
 #include "tributary/base/random.h"
 #include "tributary/ops/user_verbs.h"
+#include "tributary/security/host_address.h"
 #include "tributary/security/rule_text.h"
 
 namespace tributary::ops {
@@ -122,7 +123,7 @@ class Forecast {
                          narrow.principal == kEveryUser;
       if (narrow.permission != AclPermission::kAllow || !meets || !covers_resource(rule, narrow)) continue;
       if (rule.principal != kEveryUser) narrow.principal = rule.principal;
-      if (rule.host != kWildcard) narrow.host = rule.host;
+      if (!security::covers_host(rule.host, narrow.host)) narrow.host = rule.host;
       probe_whom_it_names(authorizer, narrow);
     }
   }
