@@ -26,6 +26,9 @@ Result<FoundMetadata> read_metadata(quorum::RaftOptions options, quorum::Moment 
 // SCRAM users, and feature levels as far as this version supports them. Empty if there are none.
 Result<std::vector<std::string>> read_formatted_records(storage::FileSystem& fs,
                                                         const std::string& directory);
+// Kafka 4.4 begins a metadata log when it formats a directory, even if it does not know the voters. This
+// takes such a log away, and keeps its records in bootstrap.checkpoint, which every version of Kafka reads.
+Status move_formatted_records(storage::FileSystem& fs, const std::string& directory);
 
 // Returns a sentence for the operator for each reason; if there are none, this node can serve the metadata.
 // `log_directories` are the readable ones.

@@ -34,6 +34,7 @@
 #include "tributary/wire/messages/incremental_alter_configs.h"
 #include "tributary/wire/messages/list_partition_reassignments.h"
 #include "tributary/wire/messages/unregister_broker.h"
+#include "tributary/wire/messages/unregister_controller.h"
 #include "tributary/wire/messages/update_features.h"
 
 namespace tributary::control {
@@ -136,6 +137,8 @@ class QuorumController {
               Reply<wire::UpdateFeaturesResponse> reply);
   void handle(const wire::UnregisterBrokerRequest& request, Call call,
               Reply<wire::UnregisterBrokerResponse> reply);
+  void handle(const wire::UnregisterControllerRequest& request, Call call,
+              Reply<wire::UnregisterControllerResponse> reply);
   void handle(const wire::DescribeQuorumRequest& request, Call call,
               const Reply<wire::DescribeQuorumResponse>& reply);
   // For CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken. `caller` is a principal.

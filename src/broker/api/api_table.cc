@@ -18,6 +18,7 @@
 #include "tributary/wire/messages/list_partition_reassignments.h"
 #include "tributary/wire/messages/remove_raft_voter.h"
 #include "tributary/wire/messages/unregister_broker.h"
+#include "tributary/wire/messages/unregister_controller.h"
 #include "tributary/wire/messages/update_features.h"
 
 namespace tributary::broker {
@@ -182,6 +183,8 @@ constexpr auto kLater = std::to_array<Api>({
     handled<StreamsGroupHeartbeatRequest, &streams_group_heartbeat>(
         named("READ on group, DESCRIBE on topic; to create it, CREATE")),
     handled<StreamsGroupDescribeRequest, &streams_group_describe>(named("DESCRIBE on group and topic")),
+    handled<StreamsGroupTopologyDescriptionUpdateRequest, &streams_topology_update>(named("READ on group")),
+    forwarded<UnregisterControllerRequest>(cluster(kAlter)),
 });
 
 }  // namespace table

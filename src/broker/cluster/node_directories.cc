@@ -4,6 +4,7 @@
 #include <spdlog/spdlog.h>
 
 #include "tributary/config/resolve.h"
+#include "tributary/control/adoption.h"
 #include "tributary/quorum/quorum.h"
 #include "tributary/storage/directory_rights.h"
 
@@ -35,6 +36,7 @@ class Opener {
   Result<NodeDirectories> run() {
     TRIBUTARY_TRY(open_logs());
     TRIBUTARY_TRY(find_metadata());
+    TRIBUTARY_TRY(control::move_formatted_records(fs_, found_.metadata_path));
     if (!member_) TRIBUTARY_TRY(check_metadata());
     TRIBUTARY_TRY(settle_identity());
     return std::move(found_);

@@ -25,6 +25,7 @@
 #include "tributary/wire/messages/find_founders.h"
 #include "tributary/wire/messages/renew_delegation_token.h"
 #include "tributary/wire/own_tags.h"
+#include "tributary/wire/software_name.h"
 
 namespace tributary::broker {
 namespace {
@@ -327,6 +328,7 @@ constexpr auto kServed = std::to_array<Row>({
     forwarded(row<wire::AddRaftVoterRequest>(&ask_quorum<wire::AddRaftVoterRequest>, kAlterCluster)),
     forwarded(row<wire::RemoveRaftVoterRequest>(&ask_quorum<wire::RemoveRaftVoterRequest>, kAlterCluster)),
     of_nodes<wire::UpdateRaftVoterRequest>(&ask_quorum<wire::UpdateRaftVoterRequest>),
+    forwarded<wire::UnregisterControllerRequest>(AclOperation::kAlter),
     of_nodes<wire::FindFoundersRequest>(&find_founders),
 });
 
@@ -371,14 +373,18 @@ void api_versions(QuorumNode& node, const CallPtr& asked) {
     response.error_code = ErrorCode::kUnsupportedVersion;
     return respond(*asked, response);
   }
+  wire::ApiVersionsRequest message;
+  wire::Reader in(asked->body);
+  // As in Kafka, a controller does not compare the cluster and the node that a client names with its own.
+  if (!message.decode(in, asked->version) || !wire::is_well_formed(message, asked->version)) {
+    response.error_code = ErrorCode::kInvalidRequest;
+    return respond(*asked, response);
+  }
   for (const Api& api : kTable.rows())
     response.api_keys.push_back({static_cast<int16_t>(api.key), api.advertised_min, api.max_version, {}});
   const control::ImagePtr image = node.follower().image();
   add_features(response, image ? *image : control::Image{}, asked->version);
-  wire::ApiVersionsRequest message;
-  wire::Reader in(asked->body);
-  const auto probe =
-      message.decode(in, asked->version) ? wire::find_own_tag(message.unknown_tags) : std::nullopt;
+  const auto probe = wire::find_own_tag(message.unknown_tags);
   if (probe && asked->caller && asked->listener != nullptr) {
     std::string answer = asked->service->health.answer(as_text(*probe), *asked->caller, *asked->listener);
     response.unknown_tags.add(wire::kOwnTag, as_bytes(asked->arena.keep(std::move(answer))));

@@ -298,6 +298,11 @@ void list(const UnregisterBrokerRequest& request, const UnregisterBrokerResponse
   changes.add(response.error_code, fmt::format("unregistered broker {}", request.broker_id));
 }
 
+void list(const UnregisterControllerRequest& request, const UnregisterControllerResponse& response,
+          Changes& changes) {
+  changes.add(response.error_code, fmt::format("unregistered controller {}", request.controller_id));
+}
+
 void list(const AddRaftVoterRequest& request, const AddRaftVoterResponse& response, Changes& changes) {
   changes.add(response.error_code, fmt::format("added voter {}", request.voter_id));
 }

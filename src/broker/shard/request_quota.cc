@@ -120,6 +120,7 @@ bool begins_with_throttle_time(wire::ApiKey key, int16_t version) {
     case kAlterUserScramCredentials:
     case kUpdateFeatures:
     case kUnregisterBroker:
+    case kUnregisterController:
     case kAddRaftVoter:
     case kRemoveRaftVoter:
     case kDescribeCluster:

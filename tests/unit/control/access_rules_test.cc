@@ -104,5 +104,15 @@ TEST_F(AccessRules, LastNodeId_IsNotForClients) {
             ErrorCode::kInvalidConfig);
 }
 
+TEST_F(AccessRules, Network_IsAHostFromLevel32) {
+  const auto from = [](std::string_view host) { return Creation{2, "t", 3, "User:anna", host, 3, 3, {}}; };
+  EXPECT_EQ(create({from("10.1.0.0/16"), from("")}),
+            (std::vector{ErrorCode::kUnsupportedVersion, ErrorCode::kInvalidRequest}));
+  ASSERT_TRUE(
+      replay_.apply(wire::metadata::FeatureLevelRecord{.name = "metadata.version", .feature_level = 32}));
+  EXPECT_EQ(create({from("10.1.0.0/16"), from("2001:db8::/32"), from("10.1.0.0/33")}),
+            (std::vector{ErrorCode::kNone, ErrorCode::kNone, ErrorCode::kInvalidRequest}));
+}
+
 }  // namespace
 }  // namespace tributary::control

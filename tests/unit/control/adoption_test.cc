@@ -62,7 +62,7 @@ TEST_F(Adoption, NewerMetadata_HasNoCommandAsKafkaWouldRefuseIt) {
   finalize("metadata.version", kMaxMetadataVersion + 1);
   const auto found = reasons();
   ASSERT_EQ(found.size(), 1u);
-  EXPECT_THAT(found[0], HasSubstr("metadata.version is 31"));
+  EXPECT_THAT(found[0], HasSubstr("metadata.version is 34"));
   EXPECT_EQ(found[0].find("downgrade"), std::string::npos);
 }
 

@@ -78,6 +78,33 @@ TEST_F(KafkaDirectory, OnlyFormatted_BeginsWithTheLevelsThatAreSupported) {
   EXPECT_EQ(*image->find_config(ResourceType::kBroker, ""), (ConfigMap{{"min.insync.replicas", "1"}}));
 }
 
+// The file has the same format in both places, and names no voters.
+TEST_F(KafkaDirectory, RecordsInTheFirstSnapshot_AreReadThereAndAfterTheirMove) {
+  copy_file(test_.fs, "/bootstrap.checkpoint");
+  const auto expected = read_formatted_records(test_.fs, "/data").value();
+  ASSERT_FALSE(expected.empty());
+  ASSERT_TRUE(test_.fs.create_directories("/data/__cluster_metadata-0"));
+  ASSERT_TRUE(test_.fs.rename("/data/bootstrap.checkpoint",
+                              "/data/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"));
+  EXPECT_EQ(read_formatted_records(test_.fs, "/data").value(), expected);
+  ASSERT_TRUE(move_formatted_records(test_.fs, "/data"));
+  EXPECT_FALSE(test_.fs.exists("/data/__cluster_metadata-0"));
+  EXPECT_EQ(read_formatted_records(test_.fs, "/data").value(), expected);
+}
+
+TEST_F(KafkaDirectory, FirstSnapshotOfAStartedLog_StaysAndIsNoPartOfTheState) {
+  copy_into(test_.fs);
+  copy_file(test_.fs, "/bootstrap.checkpoint");
+  ASSERT_TRUE(test_.fs.remove("/data/__cluster_metadata-0/00000000000000000042-0000000001.checkpoint"));
+  const std::string first = "/data/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
+  ASSERT_TRUE(test_.fs.rename("/data/bootstrap.checkpoint", first));
+  ASSERT_TRUE(move_formatted_records(test_.fs, "/data"));
+  EXPECT_TRUE(test_.fs.exists(first));
+  auto controller = open();
+  ASSERT_TRUE(controller) << controller.error().message;
+  expect_state(*(*controller)->image());
+}
+
 TEST_F(KafkaDirectory, LogAlone_GivesTheSame) {
   copy_into(test_.fs);
   ASSERT_TRUE(test_.fs.remove("/data/__cluster_metadata-0/00000000000000000042-0000000001.checkpoint"));

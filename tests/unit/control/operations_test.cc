@@ -5,6 +5,7 @@
 #include "core/control/plans/node_ids.h"
 #include "core/control/plans/reassign_partitions.h"
 #include "core/control/plans/unregister_broker.h"
+#include "core/control/plans/unregister_controller.h"
 #include "core/control/plans/update_features.h"
 #include "test_cluster.h"
 
@@ -343,9 +344,9 @@ TEST_F(Features, Downgrade_NeedsItsTypeAndLosesNothing) {
 }
 
 TEST_F(Features, BadUpdates_AreRefused) {
-  EXPECT_EQ(fault(feature("metadata.version", 31)),
-            "Invalid update version 31 for feature metadata.version. Local controller 1 only supports "
-            "versions 7-30");
+  EXPECT_EQ(fault(feature("metadata.version", 34)),
+            "Invalid update version 34 for feature metadata.version. Local controller 1 only supports "
+            "versions 7-33");
   EXPECT_EQ(fault(feature("other.version", 1)),
             "Invalid update version 1 for feature other.version. Local controller 1 does not support this "
             "feature.");
@@ -403,6 +404,35 @@ TEST_F(Features, EligibleLeaders_NeedOneMinInsyncForAllBrokers) {
             "Invalid update version 1 for feature eligible.leader.replicas.version. "
             "eligible.leader.replicas.version "
             "could not be set to 1 because it depends on metadata.version level 23");
+}
+
+TEST_F(Features, LevelsOfKafka44_AreLoweredOnlyFromTheFirst) {
+  set_level(31);
+  EXPECT_EQ(plan_update_features(context(), feature("metadata.version", 30, 2), 2).records.size(), 1u);
+  for (const int16_t level : {int16_t{32}, int16_t{33}}) {
+    set_level(level);
+    const auto lower = feature("metadata.version", static_cast<int16_t>(level - 1), 2);
+    EXPECT_NE(fault(lower).find("might delete metadata"), std::string::npos);
+  }
+}
+
+// --- UnregisterController
+
+TEST_F(Features, Controller_IsUnregisteredFromLevel33AndLeavesItsIdToNobody) {
+  const auto unregister = [&](int32_t id) {
+    const auto planned = plan_unregister_controller(context(), {id, {}});
+    EXPECT_TRUE(replay_.apply(planned.records));
+    return planned.response.error_code;
+  };
+  ASSERT_TRUE(replay_.apply(md::RegisterControllerRecord{.controller_id = 9}));
+  set_level(32);
+  EXPECT_EQ(unregister(9), ErrorCode::kUnsupportedVersion);
+  set_level(33);
+  EXPECT_EQ(unregister(1), ErrorCode::kInvalidRequest) << "the active one";
+  EXPECT_EQ(unregister(9), ErrorCode::kNone);
+  EXPECT_EQ(replay_.image()->kept_records().size(), 0u);
+  EXPECT_EQ(last_node_id(*replay_.image()), 9);
+  EXPECT_EQ(unregister(9), ErrorCode::kControllerIdNotRegistered);
 }
 
 // --- UnregisterBroker

@@ -67,7 +67,7 @@ class Inquiry {
       reasons_.push_back(
           fmt::format("metadata.version is {}, which is too old. While Apache Kafka still runs the cluster, "
                       "run kafka-features.sh --bootstrap-server {} upgrade --feature metadata.version={}",
-                      level, bootstrap_server(), kMaxMetadataVersion));
+                      level, bootstrap_server(), kNewClusterMetadataVersion));
     }
   }
 
@@ -131,7 +131,15 @@ class Inquiry {
   Counted homeless_;
 };
 
-// If the directory was formatted but never started, adds the feature levels of its bootstrap.checkpoint.
+// Kafka keeps the first records of a cluster here until 4.3.
+std::string bootstrap_path(const std::string& directory) { return directory + "/bootstrap.checkpoint"; }
+
+// From 4.4 on, they are in the snapshot before the first offset (KIP-1170).
+std::string first_snapshot_path(const std::string& directory) {
+  return fmt::format("{}/{}/{:020}-{:010}.checkpoint", directory, quorum::kMetadataDirectory, 0, 0);
+}
+
+// If the directory was formatted but never started, adds the feature levels that it was formatted with.
 Result<ImagePtr> with_formatted_levels(ImagePtr image, const quorum::MetadataStoreOptions& store) {
   if (!image->features().empty()) return image;
   TRIBUTARY_ASSIGN(const auto formatted, read_formatted_records(*store.fs, store.log_dir));
@@ -189,7 +197,8 @@ Result<FoundMetadata> read_metadata(quorum::RaftOptions options, quorum::Moment 
 
 Result<std::vector<std::string>> read_formatted_records(storage::FileSystem& fs,
                                                         const std::string& directory) {
-  const std::string path = directory + "/bootstrap.checkpoint";
+  const std::string path =
+      fs.exists(bootstrap_path(directory)) ? bootstrap_path(directory) : first_snapshot_path(directory);
   std::vector<std::string> records;
   if (!fs.exists(path)) return records;
   TRIBUTARY_ASSIGN(const auto file, quorum::read_snapshot_file(fs, path));
@@ -204,6 +213,19 @@ Result<std::vector<std::string>> read_formatted_records(storage::FileSystem& fs,
     if (level.feature_level > 0) records.emplace_back(as_text(encode_record(level)));
   }
   return records;
+}
+
+Status move_formatted_records(storage::FileSystem& fs, const std::string& directory) {
+  const std::string snapshot = first_snapshot_path(directory);
+  if (!fs.exists(snapshot)) return {};
+  const std::string folder = fmt::format("{}/{}", directory, quorum::kMetadataDirectory);
+  TRIBUTARY_ASSIGN(const auto entries, fs.list(folder));
+  if (entries.size() > 1) return {};
+  // Opening the log reports a damaged file.
+  if (const auto file = quorum::read_snapshot_file(fs, snapshot); !file || (*file)->voters) return {};
+  TRIBUTARY_TRY(fs.rename(snapshot, bootstrap_path(directory)));
+  TRIBUTARY_TRY(fs.remove_all(folder));
+  return fs.sync_directory(directory);
 }
 
 std::vector<std::string> reasons_against(const Image& image, NodeId self,

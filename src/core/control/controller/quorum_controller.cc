@@ -27,6 +27,7 @@
 #include "plans/reassign_partitions.h"
 #include "plans/registration.h"
 #include "plans/unregister_broker.h"
+#include "plans/unregister_controller.h"
 #include "plans/update_features.h"
 #include "tributary/base/assert.h"
 #include "tributary/control/current_settings.h"
@@ -101,13 +102,8 @@ Planned<wire::FindFoundersResponse> plan_node_id(const OperationContext& context
                                                  const std::vector<quorum::Voter>& voters) {
   int32_t last = last_node_id(context.image);
   for (const quorum::Voter& voter : voters) last = std::max(last, raw(voter.id));
-  const std::string next = std::to_string(last + 1);
-  wire::metadata::ConfigRecord record;
-  record.resource_type = static_cast<int8_t>(ResourceType::kBroker);
-  record.name = kLastNodeId;
-  record.value = next;
   Planned<wire::FindFoundersResponse> planned;
-  planned.records.add(record);
+  keep_node_id(last + 1, planned.records);
   planned.response.offered_node_id = last + 1;
   return planned;
 }
@@ -528,6 +524,12 @@ void QuorumController::handle(const wire::UnregisterBrokerRequest& request, Call
              [&](const OperationContext& context) { return plan_unregister_broker(context, request); });
 }
 
+void QuorumController::handle(const wire::UnregisterControllerRequest& request, Call call,
+                              Reply<wire::UnregisterControllerResponse> reply) {
+  impl_->run(request, call, std::move(reply),
+             [&](const OperationContext& context) { return plan_unregister_controller(context, request); });
+}
+
 void QuorumController::handle(const wire::DescribeQuorumRequest& request, Call call,
                               const Reply<wire::DescribeQuorumResponse>& reply) {
   if (impl_->may_answer(call.now))
@@ -725,7 +727,7 @@ int64_t QuorumController::wake_time() const {
 
 std::optional<Uuid> registered_controller(const Image& image, NodeId controller) {
   using Record = wire::metadata::RegisterControllerRecord;
-  const auto record = find_kept<Record>(image, {Record::kType, std::to_string(raw(controller))});
+  const auto record = find_kept<Record>(image, controller_key(raw(controller)));
   return record ? std::optional(record->incarnation_id) : std::nullopt;
 }
 

@@ -8,6 +8,7 @@ namespace tributary::control {
 
 KeptKey quota_key(const wire::metadata::ClientQuotaRecord& record);
 KeptKey scram_key(int8_t mechanism, std::string_view user);
+KeptKey controller_key(int32_t id);
 
 // The result points into the image.
 template <typename Record>

@@ -6,7 +6,7 @@ namespace {
 constexpr int16_t kLevelMigration = 8;
 constexpr int16_t kLevelElr = 23;
 constexpr int16_t kLevelCordoned = 30;
-constexpr int16_t kLevelsWithNewRecords[] = {7, 8, 11, 13, 14, 15, 17, 23, 30};
+constexpr int16_t kLevelsWithNewRecords[] = {7, 8, 11, 13, 14, 15, 17, 23, 30, 32, 33};
 
 int16_t register_broker_version(int16_t level) {
   if (level >= kLevelCordoned) return 4;
@@ -23,7 +23,7 @@ int16_t partition_version(int16_t level) {
 
 int16_t metadata_version(const Image& image) {
   const auto found = image.features().find(kMetadataVersionFeature);
-  return found == image.features().end() ? kMaxMetadataVersion : found->second;
+  return found == image.features().end() ? kNewClusterMetadataVersion : found->second;
 }
 
 RecordVersions record_versions(int16_t level) {

@@ -43,8 +43,12 @@ Result<KeptChange> quota_change(const RecordFrame& frame) {
 }
 
 Result<KeptChange> controller_change(const RecordFrame& frame) {
-  TRIBUTARY_ASSIGN(const auto record, decode_record<md::RegisterControllerRecord>(frame));
-  return KeptChange{{frame.type, std::to_string(record.controller_id)}};
+  if (frame.type == md::RegisterControllerRecord::kType) {
+    TRIBUTARY_ASSIGN(const auto record, decode_record<md::RegisterControllerRecord>(frame));
+    return KeptChange{controller_key(record.controller_id)};
+  }
+  TRIBUTARY_ASSIGN(const auto record, decode_record<md::UnregisterControllerRecord>(frame));
+  return KeptChange{controller_key(record.controller_id), true};
 }
 
 Result<KeptChange> scram_change(const RecordFrame& frame) {
@@ -72,6 +76,7 @@ ChangeOf change_of(uint16_t type) {
     case md::ClientQuotaRecord::kType:
       return quota_change;
     case md::RegisterControllerRecord::kType:
+    case md::UnregisterControllerRecord::kType:
       return controller_change;
     case md::UserScramCredentialRecord::kType:
     case md::RemoveUserScramCredentialRecord::kType:
@@ -93,6 +98,8 @@ KeptKey quota_key(const md::ClientQuotaRecord& record) {
 KeptKey scram_key(int8_t mechanism, std::string_view user) {
   return {md::UserScramCredentialRecord::kType, fmt::format("{}:{}", int{mechanism}, user)};
 }
+
+KeptKey controller_key(int32_t id) { return {md::RegisterControllerRecord::kType, std::to_string(id)}; }
 
 bool is_kept_type(uint16_t type) { return change_of(type) != nullptr; }
 

@@ -11,6 +11,7 @@
 #include "plans/error_responses.h"
 #include "tributary/control/metadata_version.h"
 #include "tributary/control/supported_features.h"
+#include "tributary/security/host_address.h"
 #include "tributary/security/rules.h"
 
 namespace tributary::control {
@@ -43,12 +44,28 @@ bool lacks_authorizer(const Features& features) {
 bool controller_lacks_authorizer(const Image& image, NodeId id) {
   using Record = wire::metadata::RegisterControllerRecord;
   if (image.find_broker(id) || metadata_version(image) < kControllersMetadataVersion) return false;
-  const auto record = find_kept<Record>(image, {Record::kType, std::to_string(raw(id))});
+  const auto record = find_kept<Record>(image, controller_key(raw(id)));
   return !record || lacks_authorizer(record->features);
 }
 
-Checked<void> check_rule(const Rule& rule) {
+// A node from before that level would compare a network as text, and so ignore a rule that denies.
+Checked<void> check_rule_host(std::string_view host, int16_t level) {
+  if (host.empty()) return refuse(ErrorCode::kInvalidRequest, "The host is empty. Write * for all hosts.");
+  if (host.find('/') == std::string_view::npos) return {};
+  if (level < kNetworksMetadataVersion)
+    return refuse(
+        ErrorCode::kUnsupportedVersion,
+        fmt::format("A network as the host needs metadata.version {0}, but the cluster has {1}. Run "
+                    "tributary feature upgrade metadata.version={0}",
+                    kNetworksMetadataVersion, level));
+  if (security::is_network(host)) return {};
+  return refuse(ErrorCode::kInvalidRequest,
+                "The host has a slash, but is no network such as 10.1.0.0/16 or 2001:db8::/32.");
+}
+
+Checked<void> check_rule(const Rule& rule, int16_t level) {
   if (auto fault = security::fault_of(rule)) return refuse(ErrorCode::kInvalidRequest, std::move(*fault));
+  TRIBUTARY_TRY_API(check_rule_host(rule.host, level));
   if (fits_record(rule.resource_name) && fits_record(rule.principal) && fits_record(rule.host)) return {};
   return refuse(
       ErrorCode::kInvalidRequest,
@@ -132,7 +149,7 @@ Planned<wire::CreateAclsResponse> plan_create_acls(const OperationContext& conte
   std::set<Rule> created;
   for (size_t i = 0; i < request.creations.size(); ++i) {
     const Rule rule = rule_in(request.creations[i]);
-    if (auto valid = check_rule(rule); !valid) {
+    if (auto valid = check_rule(rule, metadata_version(context.image)); !valid) {
       set_fault(planned.response.results[i], std::move(valid).error(), context.arena);
     } else if (!has_rule(context.image.rules(), rule) && created.insert(rule).second) {
       auto record = fields_of<wire::metadata::AccessControlEntryRecord>(rule);

@@ -157,11 +157,7 @@ void forget_settings(const Image& image, const std::string& broker, RecordList& 
       records.add(record);
     }
   }
-  const std::string last = std::to_string(last_node_id(image));
-  record.resource_name = "";
-  record.name = kLastNodeId;
-  record.value = last;
-  records.add(record);
+  keep_node_id(last_node_id(image), records);
 }
 
 }  // namespace

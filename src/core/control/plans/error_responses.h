@@ -39,7 +39,8 @@ void refuse_all(Response& response, wire::ErrorCode code, std::string_view messa
     response = {};
   }
   if constexpr (requires { response.error_code; }) response.error_code = code;
-  if constexpr (kKey == kAlterPartitionReassignments || kKey == kUnregisterBroker || kKey == kUpdateFeatures)
+  if constexpr (kKey == kAlterPartitionReassignments || kKey == kUnregisterBroker ||
+                kKey == kUnregisterController || kKey == kUpdateFeatures)
     response.error_message = message;
 }
 

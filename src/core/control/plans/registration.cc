@@ -38,7 +38,7 @@ RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr
   RecordList records;
   records.add(begin);
   if (std::ranges::none_of(formatted, is_feature_level)) {
-    add_level(records, kMetadataVersionFeature, kMaxMetadataVersion);
+    add_level(records, kMetadataVersionFeature, kNewClusterMetadataVersion);
     if (elr_level > 0) add_level(records, kElrFeature, elr_level);
     add_level(records, kGroupVersionFeature, 1);
     add_level(records, kShareVersionFeature, 1);

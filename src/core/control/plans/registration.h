@@ -8,7 +8,7 @@
 namespace tributary::control {
 
 // Returns the first records of a new cluster, in one metadata transaction like Kafka's: the records that the
-// directory was formatted with, or else the newest metadata.version and `elr_level`. With ELR, they also set
+// directory was formatted with, or else kNewClusterMetadataVersion and `elr_level`. With ELR, they also set
 // min.insync.replicas for the whole cluster, because all brokers have to agree on it.
 RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr_level,
                              std::string_view min_insync_replicas);
