@@ -1,8 +1,9 @@
 // InitializeShareGroupState, ReadShareGroupState, WriteShareGroupState, DeleteShareGroupState and
 // ReadShareGroupStateSummary. Other brokers ask this one's share coordinators (KIP-932).
+#include "share_state/state_handlers.h"
+
 #include <forward_list>
 
-#include "api/share_state_handlers.h"
 #include "share_state/shard_share_states.h"
 #include "tributary/base/countdown.h"
 

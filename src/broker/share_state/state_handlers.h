@@ -1,4 +1,4 @@
-// The handler of the share coordinator's APIs. See handler.h for its form.
+// The handler of the share coordinator's APIs. See api/handler.h for its form.
 #pragma once
 #include "shard/request.h"
 #include "share_state/state_messages.h"
