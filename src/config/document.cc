@@ -185,10 +185,10 @@ std::string config_docs_markdown() {
       "set counts.\n\n" +
       topic_table();
   text += "\n## Brokers\n\n" + with_standing(Standing::kActive);
-  text += fmt::format(
+  text +=
       "\n## No effect yet\n\nThe broker does not read these settings. They are accepted, and the start warns "
-      "if they change a default, except for `{}*`.\n\n{}",
-      kShareTopicPrefix, with_standing(Standing::kUnbuilt));
+      "if they change a default.\n\n" +
+      with_standing(Standing::kUnbuilt);
   text +=
       "\n## Security settings that are not supported\n\nThe start fails if one of these settings has another "
       "value than its default, because the protection would not exist.\n\n" +

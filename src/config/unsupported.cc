@@ -11,9 +11,6 @@
 namespace tributary::config {
 namespace {
 
-// Kafka's own files set these, so they cause no warning.
-bool is_in_kafkas_files(std::string_view name) { return name.starts_with(kShareTopicPrefix); }
-
 // Brokers that used to find each other through ZooKeeper would each start their own cluster.
 std::optional<std::string> refuse_zookeeper(std::string_view servers) {
   const auto list = split_list(servers.substr(0, servers.find('/')));
@@ -42,7 +39,7 @@ std::optional<std::string> no_effect_warning(std::string_view name, std::string_
   const std::string_view base = listener_override_base(name);
   if (!base.empty() && setting->standing == Standing::kActive && !is_for_each_listener(*setting))
     return fmt::format("{} has no effect yet: set {}, which applies to all listeners", name, base);
-  if (setting->default_value == value || is_in_kafkas_files(name)) return std::nullopt;
+  if (setting->default_value == value) return std::nullopt;
   if (setting->standing == Standing::kIgnored)
     return fmt::format("{} has no meaning in this broker and is ignored", name);
   if (setting->standing == Standing::kUnbuilt) return fmt::format("{} has no effect yet", name);

@@ -9,8 +9,6 @@
 
 namespace tributary::config {
 
-inline constexpr std::string_view kShareTopicPrefix = "share.coordinator.state.topic.";
-
 // Returns true if the setting has an effect with the prefix listener.name.<l>.
 bool is_for_each_listener(const Setting& setting);
 
