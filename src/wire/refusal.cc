@@ -189,6 +189,15 @@ void fill(const StreamsGroupDescribeRequest& request, StreamsGroupDescribeRespon
   for (const std::string_view id : request.group_ids) marker.add(response.groups).group_id = id;
 }
 
+void fill(const ShareGroupDescribeRequest& request, ShareGroupDescribeResponse& response, Marker& marker) {
+  for (const std::string_view id : request.group_ids) marker.add(response.groups).group_id = id;
+}
+
+void fill(const DescribeShareGroupOffsetsRequest& request, DescribeShareGroupOffsetsResponse& response,
+          Marker& marker) {
+  for (const auto& group : request.groups) marker.add(response.groups).group_id = group.group_id;
+}
+
 void fill(const DeleteGroupsRequest& request, DeleteGroupsResponse& response, Marker& marker) {
   for (const std::string_view id : request.groups_names) marker.add(response.results).group_id = id;
 }

@@ -1,4 +1,4 @@
-// Arbitrary records of a consumer group or a streams group: (type, member, length, value) again and again.
+// Arbitrary records of a consumer, share or streams group: (type, member, length, value) again and again.
 #include "tests/unit/group/restore_check.h"
 
 using namespace tributary;

@@ -1,8 +1,8 @@
 // The group coordinator of one partition of __consumer_offsets: classic consumer groups (JoinGroup to
 // LeaveGroup, KIP-345 static members, KIP-429 cooperative rebalancing), consumer groups (KIP-848), streams
-// groups (KIP-1071) and committed offsets. It is a state machine on that partition's shard. It writes records
-// through the Environment, and responses wait until their records are visible (docs/architecture.md). It does
-// no IO and has no clock of its own.
+// groups (KIP-1071), share groups (KIP-932) and committed offsets. It is a state machine on that partition's
+// shard. It writes records through the Environment, and responses wait until their records are visible
+// (docs/architecture.md). It does no IO and has no clock of its own.
 //
 // Groups are loaded from the view when they are first needed. Those without members and unfinished work are
 // evicted, the longest idle ones first. So memory is limited by `max_cached_offsets` and the last used group,
@@ -27,11 +27,14 @@
 #include "tributary/base/metrics.h"
 #include "tributary/group/environment.h"
 #include "tributary/group/view.h"
+#include "tributary/wire/messages/alter_share_group_offsets.h"
 #include "tributary/wire/messages/consumer_group_describe.h"
 #include "tributary/wire/messages/consumer_group_heartbeat.h"
 #include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/messages/delete_groups.h"
+#include "tributary/wire/messages/delete_share_group_offsets.h"
 #include "tributary/wire/messages/describe_groups.h"
+#include "tributary/wire/messages/describe_share_group_offsets.h"
 #include "tributary/wire/messages/heartbeat.h"
 #include "tributary/wire/messages/join_group.h"
 #include "tributary/wire/messages/leave_group.h"
@@ -39,6 +42,8 @@
 #include "tributary/wire/messages/offset_commit.h"
 #include "tributary/wire/messages/offset_delete.h"
 #include "tributary/wire/messages/offset_fetch.h"
+#include "tributary/wire/messages/share_group_describe.h"
+#include "tributary/wire/messages/share_group_heartbeat.h"
 #include "tributary/wire/messages/streams_group_describe.h"
 #include "tributary/wire/messages/streams_group_heartbeat.h"
 #include "tributary/wire/messages/sync_group.h"
@@ -53,6 +58,7 @@ struct CoordinatorConfig {
   int32_t max_group_size = INT32_MAX;
   int32_t max_consumer_group_size = INT32_MAX;
   int32_t max_streams_group_size = INT32_MAX;
+  int32_t max_share_group_size = 200;
   std::vector<std::string> assignors{"uniform", "range"};  // one or both; the first is the default
   // group.consumer.migration.policy
   bool may_upgrade = true;
@@ -88,8 +94,10 @@ struct CoordinatorProbe {
   struct Modern {
     Counter rebalances;                                  // new group epochs
     std::array<Gauge, kModernStateNames.size()> groups;  // loaded ones, by state
-  } consumer, streams;
-  Modern& of(GroupType type) { return type == GroupType::kConsumer ? consumer : streams; }
+  } consumer, streams, share;
+  Modern& of(GroupType type) {
+    return type == GroupType::kConsumer ? consumer : type == GroupType::kStreams ? streams : share;
+  }
 };
 
 struct RequestInfo {
@@ -105,6 +113,8 @@ struct RequestInfo {
 
 using DescribedConsumerGroup = wire::ConsumerGroupDescribeResponse::DescribedGroup;
 using DescribedStreamsGroup = wire::StreamsGroupDescribeResponse::DescribedGroup;
+using DescribedShareGroup = wire::ShareGroupDescribeResponse::DescribedGroup;
+using DescribedShareOffsets = wire::DescribeShareGroupOffsetsResponse::DescribeShareGroupOffsetsResponseGroup;
 
 // A response, and the internal topics that the caller should create. Its own encoding has both.
 struct StreamsHeartbeat : wire::StreamsGroupHeartbeatResponse {
@@ -162,6 +172,18 @@ class Coordinator {
                                Reply<DescribedConsumerGroup> reply);
   void describe_streams_group(const RequestInfo& info, std::string_view group,
                               Reply<DescribedStreamsGroup> reply);
+
+  void share_heartbeat(const RequestInfo& info, const wire::ShareGroupHeartbeatRequest& request,
+                       Reply<wire::ShareGroupHeartbeatResponse> reply);
+  void describe_share_group(const RequestInfo& info, std::string_view group,
+                            Reply<DescribedShareGroup> reply);
+  // Names the partitions in which the group has offsets. The caller asks the share coordinator for these.
+  void list_share_partitions(const RequestInfo& info, std::string_view group,
+                             Reply<DescribedShareOffsets> reply);
+  void alter_share_offsets(const RequestInfo& info, const wire::AlterShareGroupOffsetsRequest& request,
+                           Reply<wire::AlterShareGroupOffsetsResponse> reply);
+  void delete_share_offsets(const RequestInfo& info, const wire::DeleteShareGroupOffsetsRequest& request,
+                            Reply<wire::DeleteShareGroupOffsetsResponse> reply);
 
   // The transaction coordinator reports the end of a transaction that committed offsets here. `done` is
   // called when the marker is visible, or with the reason why it never will be.

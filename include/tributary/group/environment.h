@@ -8,6 +8,7 @@
 #include "tributary/coordinator/environment.h"
 #include "tributary/group/record.h"
 #include "tributary/group/stored_group.h"
+#include "tributary/share/state.h"
 #include "tributary/wire/control_record.h"
 #include "tributary/wire/error_code.h"
 
@@ -20,7 +21,7 @@ struct Transaction {
   int16_t producer_epoch;
 };
 
-// Of one consumer group or streams group: its own settings, or else the broker's.
+// Of one group that is not classic: its own settings, or else the broker's.
 struct GroupSettings {
   int32_t session_timeout_ms = 45'000;
   int32_t heartbeat_interval_ms = 5'000;
@@ -57,6 +58,9 @@ class Environment : public coordinator::Environment {
   virtual void for_each_topic(const std::function<void(std::string_view)>& visit) const = 0;  // by name
   virtual GroupSettings settings(GroupType type, std::string_view group) const = 0;
   virtual Revisions revisions() const = 0;
+
+  // Tries again for a while after retriable errors. `done` may be called after the coordinator has ended.
+  virtual void ask_share_coordinator(share::Command command, share::Done done) = 0;
 
   virtual void report(std::string_view event) = 0;  // to the operator
   // Returns the random part of a member id.

@@ -6,11 +6,11 @@
 
 namespace tributary::group {
 
-enum class GroupType : uint8_t { kClassic, kConsumer, kStreams };
-inline constexpr std::array<std::string_view, 3> kTypeNames{"classic", "consumer", "streams"};
+enum class GroupType : uint8_t { kClassic, kConsumer, kStreams, kShare };
+inline constexpr std::array<std::string_view, 4> kTypeNames{"classic", "consumer", "streams", "share"};
 constexpr std::string_view type_name(GroupType type) { return kTypeNames[static_cast<size_t>(type)]; }
 
-// Of consumer groups and streams groups. Only the latter can be NotReady.
+// Of all but classic groups. Only streams groups can be NotReady, and share groups are Empty or Stable.
 enum class ModernState : uint8_t { kEmpty, kAssigning, kReconciling, kStable, kNotReady };
 inline constexpr std::array<std::string_view, 5> kModernStateNames{"Empty", "Assigning", "Reconciling",
                                                                    "Stable", "NotReady"};

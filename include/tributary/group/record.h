@@ -46,7 +46,7 @@ using Event = std::variant<OffsetEvent, MetadataEvent, ForeignEvent>;
 // newer version.
 Result<Event> parse_record(ByteView key, const std::optional<ByteView>& value);
 
-// Returns null unless the key is that of a record of a consumer group or a streams group.
+// Returns null unless the key is that of a record of a consumer, share or streams group.
 std::optional<GroupType> modern_type_of(ByteView key);
 // Returns true for the record that each member of such a group has.
 bool is_member_key(ByteView key);

@@ -74,11 +74,11 @@ using StoredRecords = std::map<std::string, std::string>;  // values by key, as 
 
 struct StoredGroup {
   std::optional<StoredMetadata> metadata;  // null: only offsets, or no group
-  StoredRecords modern;                    // of a consumer group or a streams group
+  StoredRecords modern;                    // of a consumer, share or streams group
   OffsetMap offsets;
   // Offsets committed in transactions that are still open, by producer.
   std::map<ProducerId, OffsetMap> pending_offsets;
-  // The group was written by a protocol that this version does not support (share groups). The id is taken.
+  // The group was written by a protocol that this version does not support. The id is taken.
   bool foreign = false;
   bool exists() const {
     return metadata || !modern.empty() || foreign || !offsets.empty() || !pending_offsets.empty();

@@ -47,7 +47,7 @@ class View : public coordinator::View {
   // The same, but only groups that have an offset that may have expired, or nothing left in them.
   virtual Status for_each_expired(int32_t partition, const std::optional<std::string>& after,
                                   const Expiry& expiry, const VisitGroup& visit) = 0;
-  // The same, but only groups that have an offset of one of the topics.
+  // The same, but only groups that have an offset of one of the topics, and all share groups.
   virtual Status for_each_with_topic(int32_t partition, const std::optional<std::string>& after,
                                      const std::vector<std::string>& topics, const VisitGroup& visit) = 0;
 

@@ -173,6 +173,8 @@ constexpr auto kLater = std::to_array<Api>({
         named("READ on group, DESCRIBE on topic")),
     handled<ConsumerGroupDescribeRequest, &consumer_group_describe>(named("DESCRIBE on group and topic")),
     answered<DescribeTopicPartitionsRequest, &describe_topic_partitions>(named("DESCRIBE on topic")),
+    handled<ShareGroupHeartbeatRequest, &share_group_heartbeat>(named("READ on group, DESCRIBE on topic")),
+    handled<ShareGroupDescribeRequest, &share_group_describe>(named("DESCRIBE on group and topic")),
     in_clusters(forwarded<AddRaftVoterRequest>(cluster(kAlter))),
     in_clusters(forwarded<RemoveRaftVoterRequest>(cluster(kAlter))),
     for_share_state<share::Verb::kInitialize>(cluster(kClusterAction)),
@@ -183,6 +185,12 @@ constexpr auto kLater = std::to_array<Api>({
     handled<StreamsGroupHeartbeatRequest, &streams_group_heartbeat>(
         named("READ on group, DESCRIBE on topic; to create it, CREATE")),
     handled<StreamsGroupDescribeRequest, &streams_group_describe>(named("DESCRIBE on group and topic")),
+    handled<DescribeShareGroupOffsetsRequest, &describe_share_group_offsets>(
+        named("DESCRIBE on group and topic")),
+    audited(
+        handled<AlterShareGroupOffsetsRequest, &alter_share_group_offsets>(named("READ on group and topic"))),
+    audited(handled<DeleteShareGroupOffsetsRequest, &delete_share_group_offsets>(
+        named("DELETE on group, READ on topic"))),
     handled<StreamsGroupTopologyDescriptionUpdateRequest, &streams_topology_update>(named("READ on group")),
     forwarded<UnregisterControllerRequest>(cluster(kAlter)),
 });

@@ -12,23 +12,9 @@ namespace {
 using group::GroupType;
 using wire::ErrorCode;
 
-// Returns an empty text if the protocol is on.
-std::string why_off(Shard& shard, GroupType type) {
-  if (!shard.groups().serves(type))
-    return fmt::format("The group protocol \"{}\" is not in group.coordinator.rebalance.protocols.",
-                       type_name(type));
-  const auto feature =
-      type == GroupType::kConsumer ? control::kGroupVersionFeature : control::kStreamsVersionFeature;
-  if (control::level_of(*shard.image(), feature) > 0) return {};
-  return fmt::format(
-      "The group protocol \"{}\" is off, because the cluster has {}=0. Run `tributary feature upgrade`, or "
-      "set group.protocol=classic.",
-      type_name(type), feature);
-}
-
 // Refuses the request if it returns false.
 bool admit_heartbeat(Request& request, GroupType type, std::string_view group) {
-  if (const std::string why = why_off(request.shard(), type); !why.empty()) {
+  if (const std::string why = why_protocol_is_off(request.shard(), type); !why.empty()) {
     // Java's clients show a message of their own.
     request.shard().groups().report(fmt::format("refused a member of group {:?}: {}", group, why));
     request.refuse(ErrorCode::kUnsupportedVersion, why);
@@ -71,11 +57,19 @@ std::set<std::string_view> topics_used_by(const group::DescribedConsumerGroup& g
   return topics;
 }
 
+std::set<std::string_view> topics_used_by(const group::DescribedShareGroup& group) {
+  std::set<std::string_view> topics;
+  for (const auto& member : group.members) {
+    for (const auto& topic : member.assignment.topic_partitions) topics.insert(topic.topic_name);
+  }
+  return topics;
+}
+
 template <typename Response, auto kDescribe, typename Message>
 void describe_modern(RequestPtr request, const Message& message, GroupType type) {
   using Part = typename Response::DescribedGroup;
   Shard& home = request->shard();
-  if (const std::string why = why_off(home, type); !why.empty())
+  if (const std::string why = why_protocol_is_off(home, type); !why.empty())
     return request->refuse(ErrorCode::kUnsupportedVersion, why);
   const auto finish = [message](Request& asked, std::vector<Part> groups) {
     const Access access = asked.access();
@@ -118,6 +112,19 @@ void describe_modern(RequestPtr request, const Message& message, GroupType type)
 
 }  // namespace
 
+std::string why_protocol_is_off(Shard& shard, GroupType type) {
+  if (!shard.groups().serves(type))
+    return fmt::format("The group protocol \"{}\" is not in group.coordinator.rebalance.protocols.",
+                       type_name(type));
+  const auto feature = type == GroupType::kConsumer ? control::kGroupVersionFeature
+                       : type == GroupType::kShare  ? control::kShareVersionFeature
+                                                    : control::kStreamsVersionFeature;
+  if (control::level_of(*shard.image(), feature) > 0) return {};
+  return fmt::format(
+      "The group protocol \"{}\" is off, because the cluster has {}=0. Run `tributary feature upgrade`{}.",
+      type_name(type), feature, type == GroupType::kShare ? "" : ", or set group.protocol=classic");
+}
+
 void consumer_group_heartbeat(RequestPtr request, wire::ConsumerGroupHeartbeatRequest& message) {
   using Heartbeat = wire::ConsumerGroupHeartbeatResponse;
   const std::string_view id = message.group_id;
@@ -138,6 +145,25 @@ void consumer_group_heartbeat(RequestPtr request, wire::ConsumerGroupHeartbeatRe
           answer_from(there, request, response);
         });
       });
+}
+
+void share_group_heartbeat(RequestPtr request, wire::ShareGroupHeartbeatRequest& message) {
+  using Heartbeat = wire::ShareGroupHeartbeatResponse;
+  const std::string_view id = message.group_id;
+  if (!admit_heartbeat(*request, GroupType::kShare, id)) return;
+  if (message.subscribed_topic_names && !may_describe_all(request->access(), *message.subscribed_topic_names))
+    return request->refuse(ErrorCode::kTopicAuthorizationFailed);
+  Shard& home = request->shard();
+  at_coordinator(home, id,
+                 [request = std::move(request), message = std::move(message)](
+                     Shard& there, group::Coordinator* coordinator, ErrorCode error) {
+                   if (coordinator == nullptr)
+                     return answer_from(there, request, Heartbeat{.error_code = error});
+                   coordinator->share_heartbeat(info_of(*request), message,
+                                                [request, &there](const Heartbeat& response) {
+                                                  answer_from(there, request, response);
+                                                });
+                 });
 }
 
 void streams_group_heartbeat(RequestPtr request, wire::StreamsGroupHeartbeatRequest& message) {
@@ -180,6 +206,11 @@ void streams_topology_update(RequestPtr request,
 void consumer_group_describe(RequestPtr request, const wire::ConsumerGroupDescribeRequest& message) {
   describe_modern<wire::ConsumerGroupDescribeResponse, &group::Coordinator::describe_consumer_group>(
       std::move(request), message, GroupType::kConsumer);
+}
+
+void share_group_describe(RequestPtr request, const wire::ShareGroupDescribeRequest& message) {
+  describe_modern<wire::ShareGroupDescribeResponse, &group::Coordinator::describe_share_group>(
+      std::move(request), message, GroupType::kShare);
 }
 
 void streams_group_describe(RequestPtr request, const wire::StreamsGroupDescribeRequest& message) {

@@ -1,6 +1,7 @@
 #include "groups/group_environment.h"
 
 #include "groups/shard_groups.h"
+#include "share_state/shard_share_states.h"
 #include "tributary/base/random.h"
 #include "tributary/control/group_settings.h"
 #include "tributary/group/view.h"
@@ -71,6 +72,10 @@ group::GroupSettings GroupEnvironment::settings(group::GroupType type, std::stri
 }
 
 group::Revisions GroupEnvironment::revisions() const { return shard_.groups().cluster().revisions(); }
+
+void GroupEnvironment::ask_share_coordinator(share::Command command, share::Done done) {
+  shard_.share_states().send(std::move(command), std::move(done));
+}
 
 void GroupEnvironment::report(std::string_view event) { shard_.groups().report(event); }
 

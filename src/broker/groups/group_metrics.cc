@@ -36,16 +36,19 @@ void show_by_state(MetricSink& sink, const GroupService& service) {
   }
 }
 
-void show_modern(MetricSink& sink, const GroupService& service, group::GroupType type) {
-  constexpr std::array<std::string_view, group::kModernStateNames.size()> kLabels{
-      "empty", "assigning", "reconciling", "stable", "not_ready"};
+// Kafka's labels for the states that a kind of group has, in the order of ModernState.
+using StateLabels = std::array<std::string_view, group::kModernStateNames.size()>;
+constexpr StateLabels kConsumerStates{"empty", "assigning", "reconciling", "stable"};
+constexpr StateLabels kShareStates{"Empty", "", "", "Stable"};
+constexpr StateLabels kStreamsStates{"empty", "assigning", "reconciling", "stable", "not_ready"};
+
+void show_modern(MetricSink& sink, const GroupService& service, group::GroupType type,
+                 const StateLabels& labels) {
   const std::string prefix = fmt::format("kafka_server_group_coordinator_metrics_{}_group", type_name(type));
-  for (size_t i = 0; i < kLabels.size(); ++i) {
-    if (type == group::GroupType::kConsumer &&
-        static_cast<group::ModernState>(i) == group::ModernState::kNotReady)
-      continue;
+  for (size_t i = 0; i < labels.size(); ++i) {
+    if (labels[i].empty()) continue;
     sink.gauge(
-        prefix + "_count", "Groups of this protocol in memory, by state.", {{"state", kLabels[i]}},
+        prefix + "_count", "Groups of this protocol in memory, by state.", {{"state", labels[i]}},
         sum(service, [&](ShardGroups& groups) { return groups.coordinators().of(type).groups[i].value(); }));
   }
   sink.counter(
@@ -79,8 +82,9 @@ void show_coordinators(MetricSink& sink, const GroupService& service) {
 
 void show_groups(MetricSink& sink, const GroupService& service) {
   show_by_state(sink, service);
-  show_modern(sink, service, group::GroupType::kConsumer);
-  show_modern(sink, service, group::GroupType::kStreams);
+  show_modern(sink, service, group::GroupType::kConsumer, kConsumerStates);
+  show_modern(sink, service, group::GroupType::kShare, kShareStates);
+  show_modern(sink, service, group::GroupType::kStreams, kStreamsStates);
   show_coordinators(sink, service);
   show_runtime(sink, service.node, service.view);
 }

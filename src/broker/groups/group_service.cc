@@ -19,7 +19,7 @@ constexpr CoordinatorKind kGroups{
 
 GroupService::GroupService(PartitionService& logs, Coordinators& coordinators)
     : partitions(logs), kind(coordinators.add(kGroups)), lag(std::make_unique<GroupLag>(*this)) {
-  for (const std::string_view type : {"consumer", "streams"}) {
+  for (const std::string_view type : {"consumer", "share", "streams"}) {
     const std::string session = fmt::format("group.{}.session.timeout.ms", type);
     const std::string heartbeat = fmt::format("group.{}.heartbeat.interval.ms", type);
     if (node.values->get_int(session) <= node.values->get_int(heartbeat))

@@ -28,6 +28,7 @@ group::CoordinatorConfig config_of(const config::Values& values) {
   config.initial_rebalance_delay_ms = values.get_int("group.initial.rebalance.delay.ms");
   config.max_group_size = values.get_int("group.max.size");
   config.max_consumer_group_size = values.get_int("group.consumer.max.size");
+  config.max_share_group_size = values.get_int("group.share.max.size");
   config.max_streams_group_size = values.get_int("group.streams.max.size");
   config.assignors = assignors_of(values);
   std::string policy = values.get_string("group.consumer.migration.policy");
@@ -51,6 +52,17 @@ ShardGroups::ShardGroups(Shard& shard, GroupService& service)
 
 void ShardGroups::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (before && now) cluster_.follow(*before, *now);
+  if (now) end_offsets_.follow(*now);
+}
+
+void ShardGroups::stop() {
+  ShardHosts::stop();
+  end_offsets_.stop();
+}
+
+void ShardGroups::release() {
+  end_offsets_.stop();
+  ShardHosts::release();
 }
 
 void ShardGroups::report(std::string_view event) {

@@ -216,6 +216,29 @@ void list(const OffsetDeleteRequest& request, const OffsetDeleteResponse& respon
   }
 }
 
+void list(const AlterShareGroupOffsetsRequest& request, const AlterShareGroupOffsetsResponse& response,
+          Changes& changes) {
+  std::map<std::pair<std::string_view, int32_t>, int64_t> starts;
+  for (const auto& topic : request.topics) {
+    for (const auto& asked : topic.partitions)
+      starts[{topic.topic_name, asked.partition_index}] = asked.start_offset;
+  }
+  for (const auto& topic : response.responses) {
+    for (const auto& result : topic.partitions)
+      changes.add(result.error_code,
+                  fmt::format("moved share group {} in {}-{} to offset {}", shown(request.group_id),
+                              shown(topic.topic_name), result.partition_index,
+                              starts[{topic.topic_name, result.partition_index}]));
+  }
+}
+
+void list(const DeleteShareGroupOffsetsRequest& request, const DeleteShareGroupOffsetsResponse& response,
+          Changes& changes) {
+  for (const auto& result : response.responses)
+    changes.add(result.error_code, fmt::format("deleted the offsets of share group {} in {}",
+                                               shown(request.group_id), shown(result.topic_name)));
+}
+
 // ---- rules, users and quotas
 
 void list(const CreateAclsRequest& request, const CreateAclsResponse& response, Changes& changes) {

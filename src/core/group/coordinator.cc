@@ -4,6 +4,7 @@
 #include "groups.h"
 #include "membership.h"
 #include "offsets.h"
+#include "share_offsets.h"
 #include "tributary/group/answers.h"
 
 namespace tributary::group {
@@ -15,7 +16,8 @@ struct Coordinator::Impl {
       : groups(config, environment, probe),
         membership(groups),
         modern(groups, membership),
-        offsets(groups, membership, modern) {
+        offsets(groups, membership, modern),
+        shares(groups, modern, offsets) {
     groups.on_loaded([this](Group& group, const StoredRecords& records) {
       modern.restore(group, records);
       membership.loaded(group);
@@ -58,9 +60,12 @@ struct Coordinator::Impl {
         true);
   }
 
-  template <typename Kind>
+  template <typename Kind, typename Serve>
   void heartbeat(const RequestInfo& info, const typename Kind::Request& request,
-                 Reply<typename Kind::Response> reply);
+                 Reply<typename Kind::Response> reply, Serve serve);
+  template <typename Request, typename Response, typename Serve>
+  void change_share_offsets(const RequestInfo& info, const Request& request, Reply<Response> reply,
+                            Serve serve);
   template <typename Kind>
   void describe(const RequestInfo& info, std::string_view id, Reply<typename Kind::Described> reply);
 
@@ -68,6 +73,7 @@ struct Coordinator::Impl {
   Membership membership;
   ModernMembership modern;
   Offsets offsets;
+  ShareOffsets shares;
 };
 
 namespace {
@@ -78,34 +84,51 @@ constexpr auto by = [](auto& impl, Group& group, const RequestInfo& info, const 
   ((impl.*kPart).*kMethod)(group, info, request, std::forward<decltype(reply)>(reply));
 };
 
+template <typename Response>
+constexpr auto refuse_whole =
+    [](const RequestInfo&, const auto&, ErrorCode error) { return refused_with<Response>({error, {}}); };
+
+template <typename Part>
+Part refuse_group(const RequestInfo&, std::string_view group, ErrorCode error) {
+  Part part;
+  part.group_id = group;
+  part.error_code = error;
+  return part;
+}
+
 }  // namespace
 
-template <typename Kind>
+template <typename Kind, typename Serve>
 void Coordinator::Impl::heartbeat(const RequestInfo& info, const typename Kind::Request& request,
-                                  Reply<typename Kind::Response> reply) {
+                                  Reply<typename Kind::Response> reply, Serve serve) {
   using Response = typename Kind::Response;
   if (const auto valid = Kind::check(groups.config(), info.version, request); !valid)
     return reply(refused_with<Response>(valid.error()));
-  run(request.group_id, info, request, std::move(reply),
-      by<&Impl::modern, &ModernMembership::heartbeat<Kind>>,
-      [](const RequestInfo&, const auto&, ErrorCode error) { return refused_with<Response>({error, {}}); });
+  run(request.group_id, info, request, std::move(reply), serve, refuse_whole<Response>);
+}
+
+template <typename Request, typename Response, typename Serve>
+void Coordinator::Impl::change_share_offsets(const RequestInfo& info, const Request& request,
+                                             Reply<Response> reply, Serve serve) {
+  if (request.group_id.empty()) return reply({.error_code = ErrorCode::kInvalidGroupId});
+  run(request.group_id, info, request, std::move(reply), serve, refuse_whole<Response>);
 }
 
 template <typename Kind>
 void Coordinator::Impl::describe(const RequestInfo& info, std::string_view id,
                                  Reply<typename Kind::Described> reply) {
   run(id, info, id, std::move(reply), by<&Impl::modern, &ModernMembership::describe<Kind>>,
-      [](const RequestInfo&, std::string_view group, ErrorCode error) {
-        return typename Kind::Described{.error_code = error, .group_id = group};
-      });
+      refuse_group<typename Kind::Described>);
 }
 
 Coordinator::Coordinator(const CoordinatorConfig& config, Environment& environment, CoordinatorProbe& probe)
     : impl_(std::make_unique<Impl>(config, environment, probe)) {}
 
 Coordinator::~Coordinator() {
-  impl_->groups.for_each(
-      [this](Group& group) { impl_->membership.abandon(group, ErrorCode::kNotCoordinator); });
+  impl_->groups.for_each([this](Group& group) {
+    impl_->membership.abandon(group, ErrorCode::kNotCoordinator);
+    ShareOffsets::abandon(group);
+  });
   impl_->groups.abandon();
 }
 
@@ -190,19 +213,22 @@ void Coordinator::describe_group(const RequestInfo& info, std::string_view group
 }
 
 void Coordinator::delete_group(std::string_view group, Reply<DeletedGroup> reply) {
-  impl_->run(group, {}, group, std::move(reply), by<&Impl::offsets, &Offsets::delete_group>, refuse_delete);
+  impl_->run(group, {}, group, std::move(reply), by<&Impl::shares, &ShareOffsets::delete_group>,
+             refuse_delete);
 }
 
 void Coordinator::consumer_heartbeat(const RequestInfo& info,
                                      const wire::ConsumerGroupHeartbeatRequest& request,
                                      Reply<wire::ConsumerGroupHeartbeatResponse> reply) {
-  impl_->heartbeat<ConsumerGroup>(info, request, std::move(reply));
+  impl_->heartbeat<ConsumerGroup>(info, request, std::move(reply),
+                                  by<&Impl::modern, &ModernMembership::heartbeat<ConsumerGroup>>);
 }
 
 void Coordinator::streams_heartbeat(const RequestInfo& info,
                                     const wire::StreamsGroupHeartbeatRequest& request,
                                     Reply<StreamsHeartbeat> reply) {
-  impl_->heartbeat<StreamsGroup>(info, request, std::move(reply));
+  impl_->heartbeat<StreamsGroup>(info, request, std::move(reply),
+                                 by<&Impl::modern, &ModernMembership::heartbeat<StreamsGroup>>);
 }
 
 void Coordinator::describe_consumer_group(const RequestInfo& info, std::string_view group,
@@ -213,6 +239,35 @@ void Coordinator::describe_consumer_group(const RequestInfo& info, std::string_v
 void Coordinator::describe_streams_group(const RequestInfo& info, std::string_view group,
                                          Reply<DescribedStreamsGroup> reply) {
   impl_->describe<StreamsGroup>(info, group, std::move(reply));
+}
+
+void Coordinator::share_heartbeat(const RequestInfo& info, const wire::ShareGroupHeartbeatRequest& request,
+                                  Reply<wire::ShareGroupHeartbeatResponse> reply) {
+  impl_->heartbeat<ShareGroup>(info, request, std::move(reply), by<&Impl::shares, &ShareOffsets::heartbeat>);
+}
+
+void Coordinator::describe_share_group(const RequestInfo& info, std::string_view group,
+                                       Reply<DescribedShareGroup> reply) {
+  impl_->describe<ShareGroup>(info, group, std::move(reply));
+}
+
+void Coordinator::list_share_partitions(const RequestInfo& info, std::string_view group,
+                                        Reply<DescribedShareOffsets> reply) {
+  impl_->run(group, info, group, std::move(reply), by<&Impl::shares, &ShareOffsets::list>,
+             refuse_group<DescribedShareOffsets>);
+}
+
+void Coordinator::alter_share_offsets(const RequestInfo& info,
+                                      const wire::AlterShareGroupOffsetsRequest& request,
+                                      Reply<wire::AlterShareGroupOffsetsResponse> reply) {
+  impl_->change_share_offsets(info, request, std::move(reply), by<&Impl::shares, &ShareOffsets::alter>);
+}
+
+void Coordinator::delete_share_offsets(const RequestInfo& info,
+                                       const wire::DeleteShareGroupOffsetsRequest& request,
+                                       Reply<wire::DeleteShareGroupOffsetsResponse> reply) {
+  impl_->change_share_offsets(info, request, std::move(reply),
+                              by<&Impl::shares, &ShareOffsets::delete_offsets>);
 }
 
 void Coordinator::end_transaction(const wire::EndTxnMarker& marker, Environment::AppendDone done) {
@@ -249,7 +304,10 @@ void Coordinator::expire_offsets(std::string_view group) {
 }
 
 void Coordinator::forget_topics(const std::vector<std::string>& topics, std::string_view group) {
-  impl_->run(group, [this, topics](Group& found) { impl_->offsets.forget_topics(found, topics); });
+  impl_->run(group, [this, topics](Group& found) {
+    impl_->offsets.forget_topics(found, topics);
+    impl_->shares.forget_deleted_topics(found);
+  });
 }
 
 size_t Coordinator::loaded_groups() const { return impl_->groups.size(); }

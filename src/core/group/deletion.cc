@@ -11,7 +11,7 @@ namespace {
 
 ErrorCode may_delete_offsets(const Group& group) {
   if (group.foreign) return ErrorCode::kNonEmptyGroup;
-  if (!group.exists) return ErrorCode::kGroupIdNotFound;
+  if (!group.exists || group.type() == GroupType::kShare) return ErrorCode::kGroupIdNotFound;
   const bool deletable = group.classic.state() == GroupState::kEmpty || group.classic.is_consumer();
   return deletable ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
 }
@@ -161,7 +161,7 @@ void Offsets::delete_group(Group& group, const RequestInfo& info, std::string_vi
 }
 
 void Offsets::expire(Group& group) {
-  if (!group.exists || group.foreign) return;
+  if (!group.exists || group.foreign || group.type() == GroupType::kShare) return;
   const auto start = group.modern ? RetentionStart{} : retention_start(group.classic);
   if (!start) return;
   const TimestampMs now = groups_.environment().wall_ms();

@@ -17,6 +17,7 @@
 namespace tributary::group {
 
 struct Group;
+struct StateWork;
 
 // A batch that is not visible yet, and the requests that wait for it.
 struct PendingAppend {
@@ -55,8 +56,9 @@ struct Group {
 
   std::unique_ptr<ModernGroup> modern;  // while it is set, `classic` is empty
   Session modern_deadline;
-  std::list<JournalBatch> journal;  // the first is under way
-  bool lost_members = false;        // the journal has failed, so they have to be loaded again
+  std::list<JournalBatch> journal;        // the first is under way
+  bool lost_members = false;              // the journal has failed, so they have to be loaded again
+  std::shared_ptr<StateWork> state_work;  // see share_offsets.h
 
   OffsetMap offsets;
   std::map<ProducerId, OffsetMap> transactional_offsets;
@@ -85,7 +87,7 @@ struct Group {
   // True if the group can be evicted without losing anything.
   bool idle() const {
     return !has_members() && classic.state() == GroupState::kEmpty && appends_under_way == 0 &&
-           waiting.empty() && knowledge != Knowledge::kLoading;
+           waiting.empty() && knowledge != Knowledge::kLoading && !state_work;
   }
   bool is_classic() const { return exists && !foreign && !modern; }
   GroupType type() const { return modern ? modern->type() : GroupType::kClassic; }

@@ -59,7 +59,7 @@ void ModernMembership::downgrade(Group& group, StoredMetadata classic) {
 
 void ModernMembership::join(Group& group, const RequestInfo& info, const wire::JoinGroupRequest& request,
                             Reply<wire::JoinGroupResponse> reply) {
-  if (group.modern && !group.has_members()) {
+  if (group.modern && !group.has_members() && group.type() != GroupType::kShare) {
     if (!request.member_id.empty()) return reply(refuse_join(info, request, ErrorCode::kUnknownMemberId));
     downgrade(group, {.state_timestamp = groups_.environment().wall_ms()});
   }

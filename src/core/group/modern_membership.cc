@@ -4,19 +4,16 @@
 
 namespace tributary::group {
 
-namespace {
-
 tl::unexpected<Refusal> not_found(const Group& group, GroupType type) {
   return refusal(ErrorCode::kGroupIdNotFound,
                  group.exists ? fmt::format("Group {} is not a {} group.", group.id, type_name(type))
                               : fmt::format("Group {} not found.", group.id));
 }
 
-}  // namespace
-
 std::unique_ptr<ModernGroup> ModernMembership::make(const Group& group, GroupType type) {
   const ModernGroup::Context context{group.id, groups_.config(), groups_.environment(), groups_.probe()};
   if (type == GroupType::kConsumer) return std::make_unique<ConsumerGroup>(context);
+  if (type == GroupType::kShare) return std::make_unique<ShareGroup>(context);
   return std::make_unique<StreamsGroup>(context);
 }
 
@@ -53,11 +50,13 @@ Checked<std::unique_ptr<ModernGroup>> ModernMembership::begin(const Group& group
   const bool is_live = !group.classic.members().empty();
   if (!joins || group.foreign || group.modern || (is_live && type != GroupType::kConsumer))
     return not_found(group, type);
+  // A share group has no use for committed offsets, so it never takes the place of another group.
+  if (type == GroupType::kShare && group.exists) return not_found(group, type);
   auto made = make(group, type);
   if (group.exists) made->write(group_tombstone(group.id));
   if (is_live) {
     TRIBUTARY_CHECKED(upgrade(group, static_cast<ConsumerGroup&>(*made)));
-  } else {
+  } else if (type != GroupType::kShare) {
     made->write_epoch();
   }
   return made;
@@ -109,6 +108,10 @@ template void ModernMembership::heartbeat<ConsumerGroup>(Group&, const RequestIn
 template void ModernMembership::heartbeat<StreamsGroup>(Group&, const RequestInfo&,
                                                         const StreamsGroup::Request&,
                                                         Reply<StreamsGroup::Response>);
+template void ModernMembership::heartbeat<ShareGroup>(Group&, const RequestInfo&, const ShareGroup::Request&,
+                                                      Reply<ShareGroup::Response>);
+template void ModernMembership::describe<ShareGroup>(Group&, const RequestInfo&, std::string_view,
+                                                     Reply<ShareGroup::Described>);
 template void ModernMembership::describe<ConsumerGroup>(Group&, const RequestInfo&, std::string_view,
                                                         Reply<ConsumerGroup::Described>);
 template void ModernMembership::describe<StreamsGroup>(Group&, const RequestInfo&, std::string_view,

@@ -1,10 +1,11 @@
-// Runs consumer groups and streams groups: creates and restores them, writes their changes, holds responses
+// Runs consumer, share and streams groups: creates and restores them, writes their changes, holds responses
 // until these are visible, and keeps their timer. It also converts groups from and to the classic protocol,
 // so classic requests come here first. Every request must be for a group that is ready or has members. One
 // thread.
 #pragma once
 #include "consumer/consumer_group.h"
 #include "membership.h"
+#include "share/share_group.h"
 #include "streams/streams_group.h"
 #include "tributary/group/answers.h"
 
@@ -14,7 +15,7 @@ class ModernMembership {
  public:
   ModernMembership(Groups& groups, Membership& classic) : groups_(groups), classic_(classic) {}
 
-  // `Kind` is ConsumerGroup or StreamsGroup.
+  // `Kind` is ConsumerGroup, ShareGroup or StreamsGroup.
   template <typename Kind>
   void heartbeat(Group& group, const RequestInfo& info, const typename Kind::Request& request,
                  Reply<typename Kind::Response> reply);
@@ -38,23 +39,13 @@ class ModernMembership {
   void leave(Group& group, const RequestInfo& info, const wire::LeaveGroupRequest& request,
              Reply<wire::LeaveGroupResponse> reply);
 
- private:
   template <typename Kind>
   static Kind* as(const Group& group) {
     return group.type() == Kind::kType ? static_cast<Kind*>(group.modern.get()) : nullptr;
   }
   std::unique_ptr<ModernGroup> make(const Group& group, GroupType type);
-  Checked<std::unique_ptr<ModernGroup>> begin(const Group& group, GroupType type, bool joins);
-  template <typename Kind>
-  Checked<typename Kind::Response> serve(Group& group, const RequestInfo& info,
-                                         const typename Kind::Request& request);
   // To be called after each use of a modern group. It may become a classic one.
   void settle(Group& group);
-  void watch_deadlines(Group& group);
-
-  // migration.cc
-  Checked<void> upgrade(const Group& group, ConsumerGroup& into);
-  void downgrade(Group& group, StoredMetadata classic);
 
   // Replies once all that the response may tell is visible. If that fails, replies `failed` with the error.
   template <typename Response>
@@ -71,9 +62,23 @@ class ModernMembership {
     });
   }
 
+ private:
+  Checked<std::unique_ptr<ModernGroup>> begin(const Group& group, GroupType type, bool joins);
+  template <typename Kind>
+  Checked<typename Kind::Response> serve(Group& group, const RequestInfo& info,
+                                         const typename Kind::Request& request);
+  void watch_deadlines(Group& group);
+
+  // migration.cc
+  Checked<void> upgrade(const Group& group, ConsumerGroup& into);
+  void downgrade(Group& group, StoredMetadata classic);
+
   Groups& groups_;
   Membership& classic_;
 };
+
+// For a group that does not exist, or is of another type.
+tl::unexpected<Refusal> not_found(const Group& group, GroupType type);
 
 // The response refers to the refusal's message.
 template <typename Response>

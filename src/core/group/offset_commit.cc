@@ -121,6 +121,7 @@ void Offsets::commit_topic(Group& group, const RequestInfo& info, const wire::Of
 ErrorCode Offsets::may_commit(Group& group, const RequestInfo& info,
                               const wire::OffsetCommitRequest& request) {
   const int32_t generation = request.generation_id_or_member_epoch;
+  if (group.type() == GroupType::kShare) return ErrorCode::kGroupIdNotFound;
   if (group.modern) return group.modern->check_commit(info, request);
   if (group.foreign) return ErrorCode::kUnknownMemberId;
   if (!group.exists) {

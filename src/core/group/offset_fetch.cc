@@ -53,7 +53,7 @@ struct HeldAnswer {
 bool Offsets::fence_fetch(const RequestInfo& info, const FetchedGroup& request,
                           const Reply<FetchedOffsets>& reply) const {
   const Group* group = groups_.find(request.group_id);
-  if (group == nullptr || !group->modern) return false;
+  if (group == nullptr || !group->modern || group->type() == GroupType::kShare) return false;
   const ErrorCode error = group->modern->check_fetch(request.member_id, request.member_epoch);
   if (error != ErrorCode::kNone) reply(refuse_fetch(info, request, error));
   return error != ErrorCode::kNone;

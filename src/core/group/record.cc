@@ -18,8 +18,9 @@ constexpr int16_t kGroupMetadata = 2;
 constexpr int16_t kFirstForeign = 3;
 constexpr int16_t kLastForeign = 23;
 constexpr int16_t kConsumerKeys[] = {3, 4, 5, 6, 7, 8, 16};
+constexpr int16_t kShareKeys[] = {10, 11, 12, 13, 14, 15};
 constexpr int16_t kStreamsKeys[] = {17, 19, 20, 21, 22, 23};
-constexpr int16_t kMemberKeys[] = {5, 19};
+constexpr int16_t kMemberKeys[] = {5, 10, 19};
 
 constexpr int16_t kOffsetVersion = 4;
 constexpr int16_t kExpiringOffsetVersion = 1;  // the only version that has an expiry time
@@ -182,6 +183,7 @@ Result<Event> parse_record(ByteView key, const std::optional<ByteView>& value) {
 
 std::optional<GroupType> modern_type_of(ByteView key) {
   if (std::ranges::count(kConsumerKeys, key_type_of(key)) > 0) return GroupType::kConsumer;
+  if (std::ranges::count(kShareKeys, key_type_of(key)) > 0) return GroupType::kShare;
   if (std::ranges::count(kStreamsKeys, key_type_of(key)) > 0) return GroupType::kStreams;
   return std::nullopt;
 }

@@ -146,6 +146,7 @@ Status RocksView::for_each_group(int32_t partition, const std::optional<std::str
 Status RocksView::for_each_expired(int32_t partition, const std::optional<std::string>& after,
                                    const Expiry& expiry, const VisitGroup& visit) {
   const auto choose = [&](rocksdb::Iterator& at, const GroupSummary& group) -> Result<bool> {
+    if (group.type == GroupType::kShare) return false;
     if (is_long_empty(group, expiry)) return true;
     const std::string prefix = view_keys::group(partition, group.id);
     bool empty = !group.has_members && !group.foreign;
@@ -167,6 +168,7 @@ Status RocksView::for_each_expired(int32_t partition, const std::optional<std::s
 Status RocksView::for_each_with_topic(int32_t partition, const std::optional<std::string>& after,
                                       const std::vector<std::string>& topics, const VisitGroup& visit) {
   const auto choose = [&](rocksdb::Iterator& at, const GroupSummary& group) -> Result<bool> {
+    if (group.type == GroupType::kShare) return true;
     for (const std::string& topic : topics) {
       const std::string prefix = view_keys::offsets_of_topic(partition, group.id, topic);
       at.Seek(prefix);

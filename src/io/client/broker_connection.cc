@@ -31,6 +31,8 @@ bool changes_something(wire::ApiKey key) {
     case wire::ApiKey::kOffsetCommit:
     case wire::ApiKey::kOffsetDelete:
     case wire::ApiKey::kDeleteGroups:
+    case wire::ApiKey::kAlterShareGroupOffsets:
+    case wire::ApiKey::kDeleteShareGroupOffsets:
     case wire::ApiKey::kCreateAcls:
     case wire::ApiKey::kDeleteAcls:
     case wire::ApiKey::kAlterClientQuotas:

@@ -134,8 +134,31 @@ bool MemoryEnvironment::run_load() {
   return true;
 }
 
+bool MemoryEnvironment::run_command() {
+  if (commands.empty()) return false;
+  const auto [command, done] = std::move(commands.front());
+  commands.pop_front();
+  share::Outcome outcome;
+  if (!command_results.empty()) {
+    outcome.error = command_results.front();
+    command_results.pop_front();
+  }
+  if (outcome.error == wire::ErrorCode::kNone) {
+    if (command.verb == share::Verb::kDelete) {
+      share_states.erase(command.key);
+    } else if (share_states[command.key].state_epoch > command.state.state_epoch) {
+      outcome.error = wire::ErrorCode::kFencedStateEpoch;
+    } else {
+      share_states[command.key] = command.state;
+    }
+  }
+  done(std::move(outcome));
+  return true;
+}
+
 void MemoryEnvironment::run() {
-  while ((!hold_appends && run_append()) || (!hold_loads && run_load())) {
+  while ((!hold_appends && run_append()) || (!hold_loads && run_load()) ||
+         (!hold_commands && run_command())) {
   }
 }
 

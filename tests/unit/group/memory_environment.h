@@ -57,6 +57,9 @@ class MemoryEnvironment : public Environment {
   void for_each_topic(const std::function<void(std::string_view)>& visit) const override;
   GroupSettings settings(GroupType, std::string_view) const override { return group_settings; }
   Revisions revisions() const override { return {revision, revision}; }
+  void ask_share_coordinator(share::Command command, share::Done done) override {
+    commands.emplace_back(std::move(command), std::move(done));
+  }
   void report(std::string_view event) override { last_report = event; }
   Uuid random_id() override;
 
@@ -65,6 +68,7 @@ class MemoryEnvironment : public Environment {
   void run();
   bool run_append();
   bool run_load();
+  bool run_command();
   // Time passes; timers fire in order, and all goes on after each.
   void advance(int64_t ms);
   // Only the wall clock, as an operator moves it.
@@ -86,6 +90,12 @@ class MemoryEnvironment : public Environment {
   bool keeps_failed = false;                   // after NOT_ENOUGH_REPLICAS_AFTER_APPEND
   size_t failing_loads = 0;
   size_t loads_done = 0;
+
+  // The share coordinator.
+  std::map<share::Key, share::State> share_states;
+  std::deque<std::pair<share::Command, share::Done>> commands;
+  bool hold_commands = false;
+  std::deque<wire::ErrorCode> command_results;  // of the next ones; then all succeed
 
  private:
   class MemoryTimer;

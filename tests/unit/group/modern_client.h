@@ -1,4 +1,4 @@
-// A member of the consumer group or streams group "g", for tests. It must outlive its requests.
+// A member of the consumer, share or streams group "g", for tests. It must outlive its requests.
 #pragma once
 #include <fmt/format.h>
 
@@ -31,6 +31,7 @@ struct ModernClient {
   wire::ConsumerGroupHeartbeatRequest consumer{.rebalance_timeout_ms = 60'000,
                                                .subscribed_topic_names = std::vector<std::string_view>{"t"}};
   std::optional<wire::StreamsGroupHeartbeatRequest> streams;
+  bool shares = false;  // it takes its topics from `consumer`
   RequestInfo info{.version = 1, .client_id = "c", .client_host = "/h"};
 
   int32_t epoch = 0;
@@ -54,6 +55,7 @@ struct ModernClient {
 
   void send(Coordinator& coordinator) {
     is_waiting = true;
+    if (shares) return send_share(coordinator);
     streams ? send_streams(coordinator) : send_consumer(coordinator);
   }
 
@@ -98,6 +100,19 @@ struct ModernClient {
                                    });
   }
 
+  // Sends its topics when they are new to the coordinator, or after an error.
+  void send_share(Coordinator& coordinator) {
+    auto request = addressed(wire::ShareGroupHeartbeatRequest());
+    if (subscribed_ != consumer.subscribed_topic_names || epoch == 0 || error != wire::ErrorCode::kNone)
+      request.subscribed_topic_names = subscribed_ = *consumer.subscribed_topic_names;
+    coordinator.share_heartbeat(info, request, [this](const wire::ShareGroupHeartbeatResponse& response) {
+      if (!hear(response) || !response.assignment) return;
+      assigned.clear();
+      for (const auto& topic : response.assignment->topic_partitions)
+        take(topic.topic_id.to_string(), topic.partitions, false);
+    });
+  }
+
   void send_streams(Coordinator& coordinator) {
     auto request = addressed(*streams);
     if (epoch != 0) request.topology.reset();
@@ -136,6 +151,7 @@ struct ModernClient {
   }
 
   std::set<Held> sent_;
+  std::vector<std::string_view> subscribed_;
 };
 
 }  // namespace tributary::group

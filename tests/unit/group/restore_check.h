@@ -1,4 +1,4 @@
-// What has to hold for any records of a consumer group or streams group. For tests and the fuzzer.
+// What has to hold for any records of a consumer, share or streams group. For tests and the fuzzer.
 #pragma once
 #include "modern_client.h"
 #include "tributary/base/assert.h"
@@ -25,8 +25,10 @@ inline bool restores_and_serves(const StoredRecords& records) {
     }
     member.id = is_first ? "a" : "b";
     if (coordinator.type_of("g") == GroupType::kStreams) member.run_streams("process");
+    member.shares = coordinator.type_of("g") == GroupType::kShare;
     member.send(coordinator);
     coordinator.describe_consumer_group({}, "g", [](const auto&) {});
+    coordinator.describe_share_group({}, "g", [](const auto&) {});
     coordinator.describe_streams_group({}, "g", [](const auto&) {});
     environment.advance(is_first ? 0 : 60'000);
     TRIBUTARY_ASSERT(!member.is_waiting);

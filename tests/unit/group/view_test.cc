@@ -174,16 +174,16 @@ TEST_F(ViewTest, CorruptRecord_IsRefusedAndTheRestApplied) {
 }
 
 TEST_F(ViewTest, ForeignTypes_TakeTheGroupsIdUntilTheyAreDeleted) {
-  apply(0, foreign_record(11, "share"));
-  apply(0, foreign_record(10, "share"));
+  apply(0, foreign_record(9, "later"));
+  apply(0, foreign_record(18, "later"));
   apply(0, foreign_record(99, "whatever"));
-  EXPECT_TRUE(load("share").foreign);
+  EXPECT_TRUE(load("later").foreign);
   EXPECT_FALSE(load("whatever").exists());
-  EXPECT_THAT(groups(), ElementsAre("share"));
-  apply(0, foreign_record(11, "share", true));
-  EXPECT_TRUE(load("share").foreign);
-  apply(0, foreign_record(10, "share", true));
-  EXPECT_FALSE(load("share").exists());
+  EXPECT_THAT(groups(), ElementsAre("later"));
+  apply(0, foreign_record(9, "later", true));
+  EXPECT_TRUE(load("later").foreign);
+  apply(0, foreign_record(18, "later", true));
+  EXPECT_FALSE(load("later").exists());
 }
 
 TEST_F(ViewTest, ModernGroups_AreActiveWhileTheyHaveAMember) {
@@ -206,6 +206,22 @@ TEST_F(ViewTest, ModernGroups_AreActiveWhileTheyHaveAMember) {
     return true;
   }));
   EXPECT_THAT(seen, ElementsAre("consumer true false", "streams false false"));
+}
+
+TEST_F(ViewTest, ShareGroup_NeverExpiresAndHearsOfEachDeletedTopic) {
+  apply(0, foreign_record(11, "share"));
+  std::vector<std::string> seen;
+  const auto note = [&](const GroupSummary& group) {
+    seen.emplace_back(group.protocol_type);
+    return true;
+  };
+  ASSERT_TRUE(view_->for_each_expired(0, std::nullopt, {INT32_MAX, 1}, note));
+  EXPECT_TRUE(seen.empty());
+  ASSERT_TRUE(view_->for_each_with_topic(0, std::nullopt, {"t"}, note));
+  EXPECT_THAT(seen, ElementsAre("share"));
+  EXPECT_TRUE(view_->active_ids(0)->empty());
+  apply(0, foreign_record(10, "share"));
+  EXPECT_THAT(*view_->active_ids(0), ElementsAre("share"));
 }
 
 // ---- transactions
@@ -298,7 +314,7 @@ TEST_F(ViewTest, Summary_TellsTypeMembersAndForeign) {
   apply(0, group_metadata_record("a", metadata_of({"m"})));
   apply(0, group_metadata_record("b", metadata_of({})));
   commit("c", {"t", 0}, 1);
-  apply(0, foreign_record(11, "d"));
+  apply(0, foreign_record(9, "d"));
   std::vector<std::string> seen;
   ASSERT_TRUE(view_->for_each_group(0, std::nullopt, [&](const GroupSummary& group) {
     seen.push_back(

@@ -157,11 +157,6 @@ ConsumerGroup::Described ConsumerGroup::describe() const {
                   .group_epoch = epoch_,
                   .assignment_epoch = target_epoch_,
                   .assignor_name = assignor()};
-  const auto list = [&](const Slots& slots, auto& lists) {
-    list_partitions(slots, lists);
-    for (auto& topic : lists) topic.topic_name = environment_.topic_name(topic.topic_id);
-    std::erase_if(lists, [](const auto& topic) { return topic.topic_name.empty(); });
-  };
   for (const auto& [id, member] : members()) {
     const Profile& profile = member->profile;
     auto& out = group.members.emplace_back(with_client<wire::ConsumerGroupDescribeResponse::Member>(profile));
@@ -170,8 +165,9 @@ ConsumerGroup::Described ConsumerGroup::describe() const {
     out.subscribed_topic_names.assign(profile.topics.begin(), profile.topics.end());
     out.subscribed_topic_regex = profile.regex;
     out.member_type = profile.classic ? 0 : 1;
-    list(either(member->progress.assigned, member->progress.revoking), out.assignment.topic_partitions);
-    list(member->target, out.target_assignment.topic_partitions);
+    list_named_partitions(either(member->progress.assigned, member->progress.revoking), environment_,
+                          out.assignment.topic_partitions);
+    list_named_partitions(member->target, environment_, out.target_assignment.topic_partitions);
   }
   return group;
 }

@@ -2,6 +2,7 @@
 // response point into the request, the group and the names of topics. See ModernGroup.
 #pragma once
 #include "modern/modern_group.h"
+#include "modern/topics.h"
 
 namespace tributary::group {
 
@@ -36,7 +37,6 @@ class ConsumerGroup final : public ModernGroup {
   wire::LeaveGroupResponse leave_classic(int16_t version, const wire::LeaveGroupRequest& request);
 
  private:
-  using Counts = std::map<std::string, int64_t, std::less<>>;
   struct Resolved {
     Names topics;
     int64_t revision = -1;
@@ -88,16 +88,5 @@ class ConsumerGroup final : public ModernGroup {
   std::map<std::string, Resolved, std::less<>> resolved_;
   bool topics_changed_ = false;  // since the last hash
 };
-
-Names names_of(const std::vector<std::string_view>& names);
-
-template <typename List>
-Slots partitions_in(const std::vector<List>& lists, int32_t epoch = 0) {
-  return from_lists(lists, Role::kActive, epoch, [](const List& list) { return list.topic_id; });
-}
-template <typename List>
-void list_partitions(const Slots& slots, std::vector<List>& lists) {
-  to_lists(slots, Role::kActive, lists, [](List& list, const Uuid& id) { list.topic_id = id; });
-}
 
 }  // namespace tributary::group

@@ -7,25 +7,6 @@
 
 namespace tributary::group {
 
-namespace {
-
-// Returns true if the name has appeared or disappeared.
-bool add_to_count(std::map<std::string, int64_t, std::less<>>& counts, const std::string& name, int change) {
-  const auto [at, is_new] = counts.try_emplace(name);
-  if ((at->second += change) != 0) return is_new;
-  counts.erase(at);
-  return true;
-}
-
-}  // namespace
-
-Names names_of(const std::vector<std::string_view>& names) {
-  Names sorted(names.begin(), names.end());
-  std::sort(sorted.begin(), sorted.end());
-  sorted.erase(std::unique(sorted.begin(), sorted.end()), sorted.end());
-  return sorted;
-}
-
 void ConsumerGroup::count(const Profile& profile, int change) {
   count_topics(profile.topics, change);
   if (!profile.regex.empty()) add_to_count(regexes_, profile.regex, change);

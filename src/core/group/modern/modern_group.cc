@@ -7,7 +7,7 @@
 
 namespace tributary::group {
 
-// That of streams groups has the same fields.
+// Those of share groups and streams groups have the same fields.
 using TargetEpochValue = wire::consumer_group::ConsumerGroupTargetAssignmentMetadataValue;
 
 ModernGroup::ModernGroup(GroupType type, const RecordTypes& types, const Context& context)
@@ -130,6 +130,7 @@ void ModernGroup::remove(std::span<ModernMember* const> leaving) {
     for (ModernMember* member : leaving.first(some)) erase(*member);
     members_left();
     raise_epoch();
+    if (members_.empty()) emptied();
     leaving = leaving.subspan(some);
   }
 }

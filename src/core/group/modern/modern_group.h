@@ -1,4 +1,5 @@
-// What consumer groups (KIP-848) and streams groups (KIP-1071) share; Kafka calls such groups modern.
+// What consumer groups (KIP-848), streams groups (KIP-1071) and share groups (KIP-932) have in common; Kafka
+// calls such groups modern.
 //
 // A change of members or topics raises the group epoch. A later heartbeat computes a target assignment for
 // that epoch. Each member then moves to its target by itself: it gives up what it loses, takes the epoch, and
@@ -18,7 +19,7 @@
 
 namespace tributary::group {
 
-// The key types of the records that both kinds of groups have.
+// The key types of the records that all kinds of groups have.
 struct RecordTypes {
   int16_t epoch, profile, target_epoch, target, progress;
 };
@@ -44,7 +45,7 @@ class ModernGroup {
   void write_tombstones();  // of all its records, in the order that Kafka demands
 
   GroupType type() const { return type_; }
-  ModernState state() const;
+  virtual ModernState state() const;
   const Members& members() const { return members_; }
   virtual bool reads(std::string_view topic) const = 0;
 
@@ -58,6 +59,7 @@ class ModernGroup {
  protected:
   using Value = std::vector<uint8_t>;
   using Owned = std::optional<Slots>;  // what a member reports; null if it has not changed
+  static constexpr int32_t kSoonestHeartbeatMs = 250;
 
   ModernGroup(GroupType type, const RecordTypes& types, const Context& context);
 
@@ -71,6 +73,7 @@ class ModernGroup {
   // A profile is added to the group (1) or removed from it (-1).
   virtual void count(const Profile& profile, int change) = 0;
   virtual void members_left() = 0;
+  virtual void emptied() {}  // the last member has left, and the epoch has been raised
   virtual std::vector<Slots> assign(std::span<ModernMember* const> members) const = 0;
   virtual Uuid source_of(std::string_view topic) const = 0;
   virtual bool is_ready() const { return true; }
@@ -120,6 +123,7 @@ class ModernGroup {
   GroupSettings settings_;
   int32_t epoch_ = 1;
   int32_t target_epoch_ = 1;
+  TimestampMs assigned_at_ = 0;
   int64_t metadata_hash_ = 0;
 
  private:
@@ -136,7 +140,6 @@ class ModernGroup {
   std::unordered_multimap<Slot, const ModernMember*, SlotHash> holders_;
   int64_t reconciled_ = 0;  // members
   int64_t unreleased_ = 0;
-  TimestampMs assigned_at_ = 0;
   int64_t cluster_revision_ = -1;
   int64_t next_deadline_ms_ = kNoDeadline;
   bool restoring_ = false;

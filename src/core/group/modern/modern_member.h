@@ -1,4 +1,4 @@
-// A member of a consumer group or a streams group. Each of its three parts is one record in the log.
+// A member of a consumer, share or streams group. Each of its three parts is one record in the log.
 #pragma once
 #include <map>
 #include <optional>
@@ -30,8 +30,9 @@ struct Profile {
   std::string client_host;
   int32_t rebalance_timeout_ms = -1;
 
+  Names topics;  // in consumer groups and share groups
+
   // In consumer groups.
-  Names topics;
   std::string regex;
   std::optional<std::string> assignor;
   std::optional<ClassicTerms> classic;  // if it still uses JoinGroup

@@ -84,12 +84,11 @@ bool ModernGroup::reconcile(ModernMember& member, const Slots& target, const Own
 // A member that waits for slots asks sooner, or it would get them a whole interval after they were given up.
 // A millisecond for each waiting member keeps these heartbeats at about a thousand a second.
 int32_t ModernGroup::heartbeat_interval_ms(const ModernMember& member) const {
-  constexpr int64_t kSoonestMs = 250;
   if (member.progress.state != MemberState::kUnreleased && member.awaited_epoch <= target_epoch_)
     return settings_.heartbeat_interval_ms;
   const int64_t waiting = unreleased_ + epoch_ - target_epoch_;
   return static_cast<int32_t>(
-      std::min<int64_t>(std::max(waiting, kSoonestMs), settings_.heartbeat_interval_ms));
+      std::min<int64_t>(std::max<int64_t>(waiting, kSoonestHeartbeatMs), settings_.heartbeat_interval_ms));
 }
 
 }  // namespace tributary::group

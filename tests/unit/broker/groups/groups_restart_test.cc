@@ -297,12 +297,13 @@ TEST_P(GroupsRestart, UnusableRecords_ArePassedOverAndCounted) {
   EXPECT_EQ(committed(client, group, topic_, 0), 9);
 }
 
-TEST_P(GroupsRestart, ShareGroup_IsLeftAlone) {
+TEST_P(GroupsRestart, GroupOfAnUnknownProtocol_IsLeftAlone) {
   const std::string group = "modern";
   broker_.stop();
   {
     ForeignLog log(broker_, partition_of_key(group, 3));
-    std::vector<uint8_t> key = {0, 11, 0, static_cast<uint8_t>(group.size())};  // ShareGroupMetadata
+    std::vector<uint8_t> key = {0, 9, 0,
+                                static_cast<uint8_t>(group.size())};  // a type that Kafka does not use
     key.insert(key.end(), group.begin(), group.end());
     log.append({{key, std::vector<uint8_t>{0, 0, 0, 0, 0, 5, 0}}});
   }

@@ -341,6 +341,7 @@ class ModernGroups : public testing::Test {
   }
 
   RunningBroker broker_{{"network.threads=3", "offsets.topic.num.partitions=1",
+                         "share.coordinator.state.topic.num.partitions=3",
                          "allow.everyone.if.no.acl.found=true",
                          "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                          "group.consumer.assignment.interval.ms=0", "group.streams.assignment.interval.ms=0",
@@ -395,6 +396,68 @@ TEST_F(ModernGroups, InternalTopics_AreCreated_OrTheStatusSaysWhyNot) {
   EXPECT_TRUE(comes_to_say("lacks CREATE on topic wide"));
   changelog.name = "__consumer_offsets";
   EXPECT_EQ(join_streams()->error_code, ErrorCode::kStreamsInvalidTopology);
+}
+
+class ShareGroups : public ModernGroups {
+ protected:
+  auto join() {
+    const wire::ShareGroupHeartbeatRequest request{
+        .group_id = "q", .member_id = "m", .subscribed_topic_names = std::vector<std::string_view>{"t"}};
+    return client_.call<wire::ShareGroupHeartbeatResponse>(request, 1);
+  }
+  bool comes_to_be_assigned() {
+    return eventually([&] {
+      const auto reply = join();
+      return reply->assignment && !reply->assignment->topic_partitions.empty();
+    });
+  }
+  void leave() {
+    const wire::ShareGroupHeartbeatRequest request{.group_id = "q", .member_id = "m", .member_epoch = -1};
+    EXPECT_EQ(client_.call<wire::ShareGroupHeartbeatResponse>(request, 1)->error_code, ErrorCode::kNone);
+  }
+  auto alter(Offset start) {
+    return client_.call<wire::AlterShareGroupOffsetsResponse>(
+        wire::AlterShareGroupOffsetsRequest{"q", {{"t", {{0, start}}}}}, 0);
+  }
+  // The start offset and the lag of each partition.
+  std::vector<std::pair<Offset, int64_t>> offsets() {
+    const wire::DescribeShareGroupOffsetsRequest request{{{"q", std::nullopt}}};
+    const auto reply = client_.call<wire::DescribeShareGroupOffsetsResponse>(request, 1);
+    std::vector<std::pair<Offset, int64_t>> all;
+    for (const auto& topic : reply->groups.at(0).topics) {
+      for (const auto& one : topic.partitions) all.emplace_back(one.start_offset, one.lag);
+    }
+    return all;
+  }
+};
+
+TEST_F(ShareGroups, Offsets_AreInitializedAlteredAndDeleted) {
+  using testing::Pair;
+  ASSERT_TRUE(comes_to_be_assigned());
+  EXPECT_THAT(offsets(), testing::ElementsAre(Pair(-1, -1), Pair(-1, -1)));
+  EXPECT_EQ(alter(0)->error_code, ErrorCode::kNonEmptyGroup);
+  leave();
+  EXPECT_EQ(alter(0)->responses.at(0).partitions.at(0).error_code, ErrorCode::kNone);
+  EXPECT_THAT(offsets(), testing::ElementsAre(Pair(0, 0), Pair(-1, -1)));
+  const wire::ListGroupsRequest list{.types_filter = {"Share"}};
+  EXPECT_EQ(client_.call<wire::ListGroupsResponse>(list, 5)->groups.at(0).group_state, "Empty");
+  const auto deleted = client_.call<wire::DeleteGroupsResponse>(wire::DeleteGroupsRequest{{"q"}}, 3);
+  EXPECT_EQ(deleted->results.at(0).error_code, ErrorCode::kNone);
+  EXPECT_TRUE(offsets().empty());
+}
+
+TEST_F(ShareGroups, Clients_NeedRightsAndTheFeature) {
+  ASSERT_TRUE(comes_to_be_assigned());
+  leave();
+  deny(kTopicRule, "t", kAll);
+  EXPECT_TRUE(eventually([&] { return offsets().empty(); }));
+  EXPECT_EQ(join()->error_code, ErrorCode::kTopicAuthorizationFailed);
+  EXPECT_EQ(alter(0)->responses.at(0).partitions.at(0).error_code, ErrorCode::kTopicAuthorizationFailed);
+  deny(kGroupRule, "q", kAll);
+  EXPECT_TRUE(eventually([&] { return alter(0)->error_code == ErrorCode::kGroupAuthorizationFailed; }));
+  const wire::UpdateFeaturesRequest off{.feature_updates = {{.feature = "share.version", .upgrade_type = 2}}};
+  ASSERT_EQ(client_.call<wire::UpdateFeaturesResponse>(off, 2)->error_code, ErrorCode::kNone);
+  EXPECT_TRUE(eventually([&] { return join()->error_code == ErrorCode::kUnsupportedVersion; }));
 }
 
 TEST_F(ModernGroups, AtLevelZero_ClientsAreToldTheCommand) {
