@@ -31,7 +31,7 @@ TEST_P(Unsupported, Acls_AreAnsweredSecurityDisabled) {
 }
 
 TEST_P(Unsupported, UnknownApi_ClosesTheConnectionAndIsCounted) {
-  ASSERT_TRUE(client_.send_raw(client_.frame_of(76, 1, [](wire::Writer&) {})));
+  ASSERT_TRUE(client_.send_raw(client_.frame_of(52, 1, [](wire::Writer&) {})));
   EXPECT_TRUE(client_.is_closed_by_broker());
   EXPECT_TRUE(eventually([&] { return broker_.metric("tributary_network_unserved_requests_total") == 1; }));
 }
