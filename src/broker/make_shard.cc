@@ -6,6 +6,7 @@
 #include "links/shard_links.h"
 #include "replication/shard_replicas.h"
 #include "share_state/shard_share_states.h"
+#include "shares/shard_shares.h"
 #include "transactions/shard_transactions.h"
 
 namespace tributary::broker {
@@ -21,6 +22,7 @@ std::unique_ptr<Shard> make_shard(Services& services, size_t index) {
   auto links = std::make_unique<ShardLinks>(*shard, services.links);
   auto replicas = std::make_unique<ShardReplicas>(*shard, services.controller, services.partitions,
                                                   find_archived_producers);
+  auto shares = std::make_unique<ShardShares>(*shard, services.shares, services.cluster);
   ShardParts parts;
   parts.share_states = share_states.get();
   parts.groups = groups.get();
@@ -28,6 +30,7 @@ std::unique_ptr<Shard> make_shard(Services& services, size_t index) {
   parts.coordinators = {groups.get(), transactions.get(), share_states.get()};
   parts.archive = archive.get();
   parts.links = links.get();
+  parts.shares = shares.get();
   parts.roles = parts.replicas = replicas.get();
   parts.traffic = &services.activity.traffic_of(index);
   parts.services = &services;
@@ -36,6 +39,7 @@ std::unique_ptr<Shard> make_shard(Services& services, size_t index) {
   parts.all.push_back(std::move(groups));
   parts.all.push_back(std::move(transactions));
   parts.all.push_back(std::move(links));
+  parts.all.push_back(std::move(shares));
   parts.all.push_back(std::move(archive));
   parts.all.push_back(std::move(replicas));
   shard->set_parts(std::move(parts));

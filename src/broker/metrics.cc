@@ -485,6 +485,7 @@ std::string render_broker_metrics(Services& services, BrokerState state) {
     show_share_states(sink, services.share_states);
     show_groups(sink, services.groups);
     show_transactions(sink, services.transactions);
+    services.shares.show(sink);
     if (services.node.knows_cluster) show_node(sink, services);
     if (!numbers.image) return;
     services.partitions.cleaner->collect(sink);

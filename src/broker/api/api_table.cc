@@ -10,6 +10,7 @@
 #include "api/transaction_handlers.h"
 #include "security/no_login_due.h"
 #include "share_state/state_handlers.h"
+#include "shares/share_fetch.h"
 #include "tributary/wire/messages/add_raft_voter.h"
 #include "tributary/wire/messages/alter_client_quotas.h"
 #include "tributary/wire/messages/delete_topics.h"
@@ -175,6 +176,8 @@ constexpr auto kLater = std::to_array<Api>({
     answered<DescribeTopicPartitionsRequest, &describe_topic_partitions>(named("DESCRIBE on topic")),
     handled<ShareGroupHeartbeatRequest, &share_group_heartbeat>(named("READ on group, DESCRIBE on topic")),
     handled<ShareGroupDescribeRequest, &share_group_describe>(named("DESCRIBE on group and topic")),
+    parked<ShareFetchRequest, &share_fetch>(named("READ on group and topic")),
+    handled<ShareAcknowledgeRequest, &share_acknowledge>(named("READ on group and topic")),
     in_clusters(forwarded<AddRaftVoterRequest>(cluster(kAlter))),
     in_clusters(forwarded<RemoveRaftVoterRequest>(cluster(kAlter))),
     for_share_state<share::Verb::kInitialize>(cluster(kClusterAction)),

@@ -7,7 +7,7 @@
 #include "api/fetch_part.h"
 #include "api/fetch_session.h"
 #include "api/handlers.h"
-#include "api/leader_hints.h"
+#include "replication/leader_hints.h"
 #include "api/services.h"
 #include "replication/filter_tag.h"
 #include "tributary/base/assert.h"

@@ -4,7 +4,7 @@
 
 #include "api/cut_off.h"
 #include "api/handlers.h"
-#include "api/leader_hints.h"
+#include "replication/leader_hints.h"
 #include "api/services.h"
 #include "api/silent_leaders.h"
 #include "partitions/full_disks.h"

@@ -8,6 +8,7 @@
 #include "declarations/declaration_keeper.h"
 #include "security/node_security.h"
 #include "share_state/share_state_service.h"
+#include "shares/share_service.h"
 #include "transactions/transaction_service.h"
 #include "tributary/broker/broker.h"
 
@@ -33,6 +34,7 @@ struct Services {
   SchemaService schemas{node, [this] { return links.hold.reason(); }};
   LinkService links{groups, schemas};
   ArchiveService archive{links};
+  ShareService shares{node};
   DeclarationKeeper declarations{cluster};
   ApiService apis;
 };

@@ -1,4 +1,4 @@
-#include "broker/api/leader_hints.h"
+#include "broker/replication/leader_hints.h"
 
 #include "tributary/wire/messages/produce.h"
 #include "unit/control/test_cluster.h"

@@ -1,0 +1,75 @@
+#include "shares/letter_batch.h"
+
+#include "activity/traffic.h"
+#include "tributary/net/peer_frame.h"
+#include "tributary/wire/messages/produce.h"
+
+namespace tributary::broker {
+namespace {
+
+// Runs on the shard of the letters' partition, and reports to `home`.
+class LetterAppend final : public replica::AppendObserver, public std::enable_shared_from_this<LetterAppend> {
+ public:
+  LetterAppend(Shard& home, LetterBatch::Letters letters) : home_(home), letters_(std::move(letters)) {}
+
+  void start(Shard& here) {
+    replica::Partition* partition = here.locate(letters_.topic, letters_.partition).partition;
+    if (partition == nullptr) return end(wire::ErrorCode::kNotLeaderOrFollower);
+    if (partition->is_mirror || partition->is_restoring)
+      return end(wire::ErrorCode::kInvalidRequest, "it is a mirror, or is being restored");
+    Intake intake(*partition);
+    const auto staged =
+        partition->append(letters_.batch, replica::Acks::kAll, here.node().clock.wall_ms(), shared_from_this(), 0);
+    if (!staged) return end(staged.error().code, staged.error().message);
+    intake.add_to(here.traffic());
+    here.schedule_write(*partition);
+  }
+
+ private:
+  void on_append_done(uint32_t, wire::ErrorCode error, const storage::AppendInfo&) override { end(error); }
+  void end(wire::ErrorCode error, std::string why = {}) {
+    home_.post([done = std::exchange(letters_.done, nullptr), error, why = std::move(why)] { done(error, why); });
+  }
+
+  Shard& home_;
+  LetterBatch::Letters letters_;
+};
+
+}  // namespace
+
+bool LetterBatch::add(Letters& letters) {
+  if (letters_) return false;
+  letters_ = std::move(letters);
+  return true;
+}
+
+void LetterBatch::run_here(Shard& shard) {
+  const size_t owner = shard.locate(letters_->topic, letters_->partition).shard;
+  shard.submit(owner, [append = std::make_shared<LetterAppend>(shard, std::move(*letters_))](Shard& here) {
+    append->start(here);
+  });
+}
+
+void LetterBatch::encode(wire::Writer& out, int16_t version) const {
+  wire::ProduceRequest request{.acks = -1, .timeout_ms = kTimeoutMs};
+  auto& topic = request.topic_data.emplace_back();
+  topic.name = letters_->topic;
+  topic.partition_data.push_back({.index = letters_->partition, .records = letters_->batch});
+  request.encode(out, version);
+}
+
+Status LetterBatch::take(Result<ByteView>& response, int16_t version, int32_t correlation) {
+  wire::ProduceResponse decoded;
+  TRIBUTARY_TRY(net::decode_answer(response, decoded, version, correlation));
+  if (decoded.responses.empty() || decoded.responses.front().partition_responses.empty())
+    return tributary::fail(Errc::kCorruption, "its response lacks the partition");
+  const auto& answer = decoded.responses.front().partition_responses.front();
+  std::exchange(letters_, {})->done(answer.error_code, std::string(answer.error_message.value_or("")));
+  return {};
+}
+
+void LetterBatch::fail(wire::ErrorCode error) {
+  if (letters_) std::exchange(letters_, {})->done(error, "");
+}
+
+}  // namespace tributary::broker
