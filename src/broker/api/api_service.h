@@ -1,8 +1,8 @@
 // What the handlers of the APIs keep between requests.
 #pragma once
 #include "api/creation_faults.h"
-#include "api/refused_batches.h"
 #include "api/validation_queue.h"
+#include "replication/refused_batches.h"
 #include "schemas/schema_demands.h"
 #include "shard/node.h"
 

@@ -4,10 +4,10 @@
 #include <set>
 
 #include "api/answer_in_time.h"
-#include "api/auto_created_topic.h"
 #include "api/cut_off.h"
 #include "api/handlers.h"
 #include "api/services.h"
+#include "cluster/auto_created_topic.h"
 #include "cluster/node_numbers.h"
 #include "cluster/remote_controller.h"
 #include "partitions/partition_manager.h"

@@ -1,5 +1,6 @@
 #include "shares/dead_letters.h"
 
+#include "cluster/auto_created_topic.h"
 #include "cluster/remote_controller.h"
 #include "shares/letter_batch.h"
 #include "shares/shard_shares.h"
@@ -9,8 +10,8 @@ namespace tributary::broker {
 
 class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
  public:
-  Attempt(DeadLetters& owner, share::Key key, control::ShareSettings settings, std::vector<share::Failed> failed,
-          Done done)
+  Attempt(DeadLetters& owner, share::Key key, control::ShareSettings settings,
+          std::vector<share::Failed> failed, Done done)
       : owner_(owner),
         key_(std::move(key)),
         settings_(std::move(settings)),
@@ -20,7 +21,8 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
   void begin() {
     const std::string& topic = settings_.dead_letter_topic;
     if (topic.empty()) return done_(failed_);
-    std::string fault = control::dead_letter_fault(*shard_.image(), shard_.values(), shard_.node().node_id, topic);
+    std::string fault =
+        control::dead_letter_fault(*shard_.image(), shard_.values(), shard_.node().node_id, topic);
     if (!fault.empty()) return give_up(std::move(fault));
     if (!shard_.image()->find_topic(topic)) {
       owner_.create(topic);
@@ -38,19 +40,22 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
   void read(const replica::Partition& source) {
     constexpr size_t kReadBytes = 512 << 10;
     const Offset from = failed_.front().first;
-    auto plan = plan_share_read(shard_, source, {from, kReadBytes, storage::Isolation::kHighWatermark, true}, [] {});
+    auto plan =
+        plan_share_read(shard_, source, {from, kReadBytes, storage::Isolation::kHighWatermark, true}, [] {});
     const bool is_gone = plan ? plan->gone_until.has_value() : plan.error().code == Errc::kOutOfRange;
     if (is_gone) {
       copied_until_ = plan ? *plan->gone_until : from + 1;
       return send();
     }
-    if (!plan || !plan->read) return give_up(plan ? "the archive is loading the records" : plan.error().message);
+    if (!plan || !plan->read)
+      return give_up(plan ? "the archive is loading the records" : plan.error().message);
     inflated_limit_ = source.log().config().inflated_limit;
-    net::post_at_low_priority(shard_.node().read_pool, [self = shared_from_this(), from, read = std::move(*plan->read)]() mutable {
-      auto records = read_share_records(read, from, storage::ReadMode::kBlocking);
-      Shard& here = self->shard_;
-      here.post([self = std::move(self), records = std::move(records)] { self->take(records); });
-    });
+    net::post_at_low_priority(
+        shard_.node().read_pool, [self = shared_from_this(), from, read = std::move(*plan->read)]() mutable {
+          auto records = read_share_records(read, from, storage::ReadMode::kBlocking);
+          Shard& here = self->shard_;
+          here.post([self = std::move(self), records = std::move(records)] { self->take(records); });
+        });
   }
 
   void take(const Result<ShareRecords>& records) {
@@ -64,12 +69,13 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
     const control::TopicPtr topic = shard_.image()->find_topic(settings_.dead_letter_topic);
     if (!topic) return give_up("its topic has been deleted");
     const size_t index = static_cast<size_t>(key_.partition) % topic->partitions.size();
-    share::Letters letters =
-        share::write_letters({key_.group, source_, key_.partition, settings_.delivery_limit, shard_.node().clock.wall_ms()},
-                             failed_, {records_.bytes, copied_until_, inflated_limit_}, form_);
-    LetterBatch::Letters item{topic->name, static_cast<int32_t>(index), std::move(letters.batch),
-                              [self = shared_from_this(), written = std::move(letters.written)](
-                                  wire::ErrorCode error, const std::string& why) { self->sent(error, why, written); }};
+    share::Letters letters = share::write_letters(
+        {key_.group, source_, key_.partition, settings_.delivery_limit, shard_.node().clock.wall_ms()},
+        failed_, {records_.bytes, copied_until_, inflated_limit_}, form_);
+    LetterBatch::Letters item{
+        topic->name, static_cast<int32_t>(index), std::move(letters.batch),
+        [self = shared_from_this(), written = std::move(letters.written)](
+            wire::ErrorCode error, const std::string& why) { self->sent(error, why, written); }};
     owner_.sender_.add<LetterBatch>(topic->partitions[index].leader, item);
   }
 
@@ -104,23 +110,24 @@ DeadLetters::DeadLetters(Shard& shard, ClusterService& cluster)
 
 void DeadLetters::write(const share::Key& key, const control::ShareSettings& settings,
                         std::vector<share::Failed> failed, Done done) {
-  shard_.schedule([attempt = std::make_shared<Attempt>(*this, key, settings, std::move(failed), std::move(done))] {
-    attempt->begin();
-  });
+  shard_.schedule([attempt = std::make_shared<Attempt>(*this, key, settings, std::move(failed),
+                                                       std::move(done))] { attempt->begin(); });
 }
 
 void DeadLetters::create(const std::string& topic) {
   net::post(shard_.node().control, [&cluster = cluster_, name = std::make_shared<std::string>(topic)] {
     wire::CreateTopicsRequest request;
-    request.topics.push_back({*name, -1, -1});
+    request.topics.push_back(auto_created_topic(*name, *cluster.node.values));
     request.topics.back().configs.push_back({"errors.deadletterqueue.group.enable", "true", {}});
-    cluster.remote_controller->create_topics(std::move(request), [name](const wire::CreateTopicsResponse* made) {
-      if (made == nullptr || made->topics.empty()) return;
-      const auto& result = made->topics.front();
-      if (result.error_code != wire::ErrorCode::kNone && result.error_code != wire::ErrorCode::kTopicAlreadyExists)
-        spdlog::warn("cannot create {} for dead letters: {}", *name,
-                     result.error_message.value_or(wire::error_name(result.error_code)));
-    });
+    cluster.remote_controller->create_topics(
+        std::move(request), [name](const wire::CreateTopicsResponse* made) {
+          if (made == nullptr || made->topics.empty()) return;
+          const auto& result = made->topics.front();
+          if (result.error_code != wire::ErrorCode::kNone &&
+              result.error_code != wire::ErrorCode::kTopicAlreadyExists)
+            spdlog::warn("cannot create {} for dead letters: {}", *name,
+                         result.error_message.value_or(wire::error_name(result.error_code)));
+        });
   });
 }
 

@@ -24,7 +24,8 @@ SharePartition::Taken SharePartition::take(const share::Wish& wish, const Room& 
   if (!from) return taken;
   // What is read and not acquired is read again by the next fetch.
   const auto wanted = static_cast<size_t>(std::min(wish.records, terms().most_locks));
-  const size_t guess = bytes_per_offset_ == 0 ? kFirstRead : bytes_per_offset_ * (wanted + wanted / 8) + kSpareBytes;
+  const size_t guess =
+      bytes_per_offset_ == 0 ? kFirstRead : bytes_per_offset_ * (wanted + wanted / 8) + kSpareBytes;
   const size_t limit = std::min(std::max(guess, room.least_bytes), room.most_bytes);
   const Result<ShareRecords> records = read(*from, limit);
   if (!records) {
@@ -44,8 +45,10 @@ SharePartition::Taken SharePartition::take(const share::Wish& wish, const Room& 
 
 void SharePartition::acquire(const ShareRecords& records, const share::Wish& wish, Taken& taken) {
   const std::vector<share::LogBatch> batches = records.batches();
+  TRIBUTARY_ASSERT(!batches.empty());
   const share::Terms now = terms();
-  bytes_per_offset_ = records.bytes.size() / static_cast<size_t>(batches.back().last - batches.front().first + 1) + 1;
+  bytes_per_offset_ =
+      records.bytes.size() / static_cast<size_t>(batches.back().last - batches.front().first + 1) + 1;
   taken.acquired = window_->acquire(records.from, batches, wish, now);
   // Skipped offsets are stored with the next acknowledgement, if one is to come.
   if (taken.acquired.empty()) return settle();
@@ -64,8 +67,8 @@ Result<ShareRecords> SharePartition::read(Offset from, size_t bytes) {
   if (const auto ahead = std::move(read_ahead_); ahead && (!*ahead || (*ahead)->from == from))
     return std::move(*ahead);
   const Offset end = readable_end();
-  const auto isolation =
-      owner_.settings(key_.group).reads_committed ? storage::Isolation::kCommitted : storage::Isolation::kHighWatermark;
+  const auto isolation = owner_.settings(key_.group).reads_committed ? storage::Isolation::kCommitted
+                                                                     : storage::Isolation::kHighWatermark;
   const storage::ReadRequest request{from, bytes, isolation, true};
   if (const ByteView newest = partition_->log().read_newest(request, end); !newest.empty()) {
     net::BufferPtr copy = net::make_buffer(newest.size());
@@ -75,9 +78,9 @@ Result<ShareRecords> SharePartition::read(Offset from, size_t bytes) {
   auto plan = plan_share_read(shard(), *partition_, request, if_alive(&SharePartition::pass_on));
   if (!plan && plan.error().code == Errc::kOutOfRange) {
     is_reading_ = true;
-    find_share_start(shard(), *partition_, std::nullopt, if_alive([from](SharePartition& self, const Result<Offset>& start) {
-      self.skip_to(from, start);
-    }));
+    find_share_start(
+        shard(), *partition_, std::nullopt,
+        if_alive([from](SharePartition& self, const Result<Offset>& start) { self.skip_to(from, start); }));
     return ShareRecords{from};
   }
   TRIBUTARY_TRY(plan);
@@ -100,10 +103,13 @@ void SharePartition::skip_to(Offset from, const Result<Offset>& start) {
 void SharePartition::read_in_background(storage::ReadPlan plan, Offset from) {
   is_reading_ = true;
   shard().probe().cold_reads.add_unshared();
-  net::post_at_low_priority(shard().node().read_pool, [&here = shard(), plan = std::move(plan), from,
-                                                       ended = if_alive(&SharePartition::read_ended)]() mutable {
-    here.post([ended, records = read_share_records(plan, from, storage::ReadMode::kBlocking)] { ended(records); });
-  });
+  net::post_at_low_priority(
+      shard().node().read_pool, [&here = shard(), plan = std::move(plan), from,
+                                 ended = if_alive(&SharePartition::read_ended)]() mutable {
+        here.post([ended, records = read_share_records(plan, from, storage::ReadMode::kBlocking)] {
+          ended(records);
+        });
+      });
 }
 
 void SharePartition::read_ended(Result<ShareRecords> records) {
@@ -123,7 +129,8 @@ void SharePartition::wait(share::Holder holder, std::weak_ptr<Waiter> waiter, si
 void SharePartition::on_progress(replica::Partition&, replica::ProgressHook&) { pass_on(); }
 
 void SharePartition::pass_on() {
-  if (hook_.is_linked() && !std::exchange(is_waking_, true)) shard().schedule(if_alive(&SharePartition::wake_one));
+  if (hook_.is_linked() && !std::exchange(is_waking_, true))
+    shard().schedule(if_alive(&SharePartition::wake_one));
 }
 
 void SharePartition::wake_one() {

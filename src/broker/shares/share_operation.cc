@@ -136,11 +136,15 @@ void ShareOperation::advance() {
 // It comes to each shard once. The first item that is due stays the first.
 void ShareOperation::begin_round() {
   const Node& node = home_.node();
-  const auto shard_of = [&](size_t index) { return node.shard_of(items_[index].id.topic, items_[index].id.index); };
+  const auto shard_of = [&](size_t index) {
+    return node.shard_of(items_[index].id.topic, items_[index].id.index);
+  };
   const size_t shards = node.shards.size(), first = due_.front(), first_shard = shard_of(first);
+  TRIBUTARY_ASSERT(round_.empty());
   round_.swap(due_);
   std::ranges::sort(round_, std::greater(), [&](size_t index) {
-    return std::pair((shard_of(index) + shards - first_shard) % shards, (index + items_.size() - first) % items_.size());
+    return std::pair((shard_of(index) + shards - first_shard) % shards,
+                     (index + items_.size() - first) % items_.size());
   });
   is_in_round_ = true;
   go_round(shared_from_this(), home_);

@@ -12,7 +12,8 @@ constexpr std::chrono::milliseconds kFirstSharePause{50}, kLongestSharePause{500
 constexpr std::string_view kDeadLettersBlocked = "dead_letters_blocked";
 
 void count_acks(std::span<const share::Ack> acks, ShareProbe& probe) {
-  const std::array<Counter*, 5> by_type{nullptr, &probe.accepted, &probe.released, &probe.rejected, &probe.renewed};
+  const std::array<Counter*, 5> by_type{nullptr, &probe.accepted, &probe.released, &probe.rejected,
+                                        &probe.renewed};
   for (const share::Ack& ack : acks) {
     if (Counter* counter = by_type.at(static_cast<size_t>(ack.type)))
       counter->add_unshared(static_cast<uint64_t>(ack.last - ack.first) + 1);
@@ -44,7 +45,10 @@ void SharePartition::ask(share::Verb verb, share::State state, share::Done done)
 
 // ---- loading
 
-void SharePartition::load() { ask(share::Verb::kRead, {}, if_alive(&SharePartition::loaded)); }
+void SharePartition::load() {
+  TRIBUTARY_ASSERT(!window_ && partition_->is_leader());
+  ask(share::Verb::kRead, {}, if_alive(&SharePartition::loaded));
+}
 
 void SharePartition::loaded(const share::Outcome& outcome) {
   if (!survives(outcome, &SharePartition::load)) return;
@@ -79,17 +83,19 @@ void SharePartition::start_decided(const Result<Offset>& start) {
   settle();
 }
 
-// While the group was empty, somebody may have altered its offsets or deleted it. This object outlives that if
-// a member hangs with its connection open.
+// While the group was empty, somebody may have altered its offsets or deleted it. This object outlives that
+// if a member hangs with its connection open.
 void SharePartition::join(share::Holder holder) {
   if (std::ranges::find(users_, holder, &User::holder) != users_.end()) return;
   users_.push_back({holder});
   if (stored_start_ == share::kUndecided) return;
-  ask(share::Verb::kSummarize, {}, if_alive([at_least = stored_start_](SharePartition& self, const share::Outcome& summary) {
-    const share::State& state = summary.state;
-    if (summary.error == wire::ErrorCode::kNone && (state.state_epoch != self.state_epoch_ || state.start < at_least))
-      self.end(wire::ErrorCode::kNotLeaderOrFollower);
-  }));
+  ask(share::Verb::kSummarize, {},
+      if_alive([at_least = stored_start_](SharePartition& self, const share::Outcome& summary) {
+        const share::State& state = summary.state;
+        if (summary.error == wire::ErrorCode::kNone &&
+            (state.state_epoch != self.state_epoch_ || state.start < at_least))
+          self.end(wire::ErrorCode::kNotLeaderOrFollower);
+      }));
 }
 
 // ---- changes
@@ -108,7 +114,8 @@ void SharePartition::acknowledge(share::Holder holder, std::span<const share::Ac
   } else {
     tell({std::move(stored)}, {});
   }
-  if (std::ranges::count(acks, share::AckType::kRenew, &share::Ack::type) > 0) watch_locks(now.locked_until_ms);
+  if (std::ranges::count(acks, share::AckType::kRenew, &share::Ack::type) > 0)
+    watch_locks(now.locked_until_ms);
   settle();
 }
 
@@ -152,10 +159,11 @@ void SharePartition::store() {
   in_this_write_.swap(in_next_write_);
   share::State changes = window_->take_changes();
   const Offset start = changes.start;
-  ask(share::Verb::kWrite, std::move(changes), if_alive([start](SharePartition& self, const share::Outcome& outcome) {
-    if (outcome.error == wire::ErrorCode::kNone) self.stored_start_ = start;
-    self.stored(outcome);
-  }));
+  ask(share::Verb::kWrite, std::move(changes),
+      if_alive([start](SharePartition& self, const share::Outcome& outcome) {
+        if (outcome.error == wire::ErrorCode::kNone) self.stored_start_ = start;
+        self.stored(outcome);
+      }));
 }
 
 // The changes stay in force if their write fails. It may have succeeded, and it is repeated.
@@ -163,8 +171,8 @@ void SharePartition::stored(const share::Outcome& outcome) {
   is_storing_ = false;
   if (share::is_retriable(outcome.error)) {
     window_->restore_changes();
-    tell(std::exchange(in_this_write_, {}),
-         {wire::ErrorCode::kCoordinatorNotAvailable, "The share coordinator has not stored the acknowledgement."});
+    tell(std::exchange(in_this_write_, {}), {wire::ErrorCode::kCoordinatorNotAvailable,
+                                             "The share coordinator has not stored the acknowledgement."});
   }
   if (!survives(outcome, &SharePartition::settle)) return;
   tell(std::exchange(in_this_write_, {}), {});
@@ -181,8 +189,8 @@ bool SharePartition::survives(const share::Outcome& outcome, void (SharePartitio
   }
   const bool is_fenced = outcome.error == kFencedLeaderEpoch || outcome.error == kFencedStateEpoch;
   if (!is_fenced && shard().node().storage_log.allow(shard().now_ns()))
-    spdlog::warn("share group {:?} cannot use its state of {}-{}: {} {}", key_.group, partition_->name().topic,
-                 key_.partition, wire::error_name(outcome.error), outcome.message);
+    spdlog::warn("share group {:?} cannot use its state of {}-{}: {} {}", key_.group,
+                 partition_->name().topic, key_.partition, wire::error_name(outcome.error), outcome.message);
   if (share::is_retriable(outcome.error)) {
     retry_later(retry);
   } else {
@@ -194,9 +202,9 @@ bool SharePartition::survives(const share::Outcome& outcome, void (SharePartitio
 void SharePartition::retry_later(void (SharePartition::*retry)()) {
   state_pause_ = next_pause(state_pause_, kFirstSharePause, kLongestSharePause);
   state_retry_ = shard().timers().after(state_pause_, if_alive([retry](SharePartition& self) {
-    self.state_retry_.cancel();
-    (self.*retry)();
-  }));
+                                          self.state_retry_.cancel();
+                                          (self.*retry)();
+                                        }));
 }
 
 void SharePartition::tell(std::vector<Stored> waiting, const share::Refusal& refusal) {
@@ -222,20 +230,21 @@ void SharePartition::dead_letters_written(const Result<std::vector<share::Failed
   is_writing_letters_ = false;
   if (written) {
     for (const share::Failed& some : *written) window_->archive(some.first, some.last);
-    if (std::exchange(letter_pause_, {}) > kFirstSharePause) shard().node().problems.clear(kDeadLettersBlocked, key_.text());
+    if (std::exchange(letter_pause_, {}) > kFirstSharePause)
+      shard().node().problems.clear(kDeadLettersBlocked, key_.text());
     return settle();
   }
   letter_pause_ = next_pause(letter_pause_, kFirstSharePause, kLongestSharePause);
   if (letter_pause_ >= std::chrono::seconds(1))
     shard().node().problems.raise(
         {std::string(kDeadLettersBlocked), key_.text(),
-         fmt::format("share group {:?} cannot write its dead letters of {}-{}, and will stop there: {}", key_.group,
-                     partition_->name().topic, key_.partition, written.error().message),
+         fmt::format("share group {:?} cannot write its dead letters of {}-{}, and will stop there: {}",
+                     key_.group, partition_->name().topic, key_.partition, written.error().message),
          HealthProblem::Severity::kWarning});
   letter_retry_ = shard().timers().after(letter_pause_, if_alive([](SharePartition& self) {
-    self.letter_retry_.cancel();
-    self.write_dead_letters();
-  }));
+                                           self.letter_retry_.cancel();
+                                           self.write_dead_letters();
+                                         }));
 }
 
 // ---- its end

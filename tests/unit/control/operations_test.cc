@@ -367,11 +367,7 @@ TEST_F(Features, BadUpdates_AreRefused) {
       "Invalid update version 0 for feature kraft.version. Can't downgrade the version of this feature.");
 }
 
-TEST_F(Features, SecondLevelOfShareGroups_DependsOnTheMetadata) {
-  EXPECT_NE(fault(feature("share.version", 2)).find("depends on metadata.version level 31"),
-            std::string::npos);
-  EXPECT_EQ(plan_update_features(context(), feature("share.version", 1), 2).records.size(), 1u);
-  set_level(31);
+TEST_F(Features, SecondLevelOfShareGroups_NeedsNoLaterMetadata) {
   EXPECT_EQ(plan_update_features(context(), feature("share.version", 2), 2).records.size(), 1u);
 }
 

@@ -19,7 +19,6 @@ using wire::UpdateFeaturesRequest;
 using wire::UpdateFeaturesResponse;
 
 constexpr int16_t kElrMetadataVersion = 23;
-constexpr int16_t kDeadLettersMetadataVersion = 31;
 constexpr int16_t kKRaftVersion = 1;
 constexpr SupportedFeature kSupported[] = {
     {kElrFeature, 0, 1},
@@ -60,8 +59,6 @@ class FeatureUpdater {
       TRIBUTARY_TRY_API(check_metadata_version(level, type));
     }
     if (name == kKRaftVersionFeature) return check_kraft_version(level);
-    if (name == kShareVersionFeature && level > 1)
-      TRIBUTARY_TRY_API(check_dependency(name, level, kDeadLettersMetadataVersion));
     if (name == kElrFeature && level > 0) TRIBUTARY_TRY_API(prepare_elr());
     if (name == kElrFeature && level < current(name)) add_setting("", kElrTurnedOff, "true");
     wire::metadata::FeatureLevelRecord record;

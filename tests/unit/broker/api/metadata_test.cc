@@ -1,7 +1,7 @@
 // Metadata and what describes partitions: by name, by id, asked for twice.
 #include <fmt/format.h>
 
-#include "broker/api/auto_created_topic.h"
+#include "broker/cluster/auto_created_topic.h"
 #include "running_broker.h"
 
 namespace tributary::broker::test {
