@@ -7,28 +7,7 @@
 namespace tributary::schema::protobuf {
 namespace {
 
-constexpr size_t kDeepestGroup = 32, kMostIndexes = 100, kDeepestGuess = 16;
-
-bool take_varint(ByteView& in, uint64_t& number) {
-  const size_t size = read_varint64(in, number);
-  in = in.subspan(size);
-  return size > 0;
-}
-
-bool take_field_at(ByteView& in, WireField& field, size_t depth) {
-  uint64_t tag = 0;
-  if (!take_varint(in, tag) || tag > UINT32_MAX || tag < 8) return false;
-  field = {static_cast<int32_t>(tag >> 3), {static_cast<Wire>(tag & 7)}};
-  if (field.value.wire == Wire::kGroupEnd) return depth > 0;
-  if (field.value.wire != Wire::kGroup) return take_value(in, field.value.wire, field.value);
-  const ByteView begin = in;
-  for (WireField inner; depth < kDeepestGroup;) {
-    field.value.bytes = begin.first(begin.size() - in.size());
-    if (!take_field_at(in, inner, depth + 1)) return false;
-    if (inner.value.wire == Wire::kGroupEnd) return inner.number == field.number;
-  }
-  return false;
-}
+constexpr size_t kMostIndexes = 100, kDeepestGuess = 16;
 
 bool put_raw_fields(ByteView in, size_t depth, std::string& out);
 
@@ -65,28 +44,9 @@ bool put_raw_fields(ByteView in, size_t depth, std::string& out) {
 
 }  // namespace
 
-bool take_value(ByteView& in, Wire wire, WireValue& value) {
-  value = {wire};
-  if (wire == Wire::kVarint) return take_varint(in, value.number);
-  if (wire == Wire::kBytes) {
-    uint64_t size = 0;
-    if (!take_varint(in, size) || size > in.size()) return false;
-    value.bytes = in.first(size);
-    in = in.subspan(size);
-    return true;
-  }
-  const size_t size = wire == Wire::kFixed32 ? 4 : 8;
-  if ((wire != Wire::kFixed32 && wire != Wire::kFixed64) || in.size() < size) return false;
-  for (size_t i = 0; i < size; ++i) value.number |= uint64_t{in[i]} << (8 * i);
-  in = in.subspan(size);
-  return true;
-}
-
-bool take_field(ByteView& in, WireField& field) { return take_field_at(in, field, 0); }
-
 bool take_indexes(ByteView& in, std::vector<int32_t>& indexes) {
   const auto take = [&](uint64_t& number) {  // zigzag, and not negative
-    const bool is_valid = take_varint(in, number) && number % 2 == 0 && number <= UINT32_MAX;
+    const bool is_valid = proto::take_varint(in, number) && number % 2 == 0 && number <= UINT32_MAX;
     number /= 2;
     return is_valid;
   };

@@ -4,26 +4,13 @@
 #include <string>
 #include <vector>
 
-#include "tributary/base/bytes.h"
+#include "tributary/base/protobuf.h"
 
 namespace tributary::schema::protobuf {
 
-enum class Wire : uint8_t { kVarint, kFixed64, kBytes, kGroup, kGroupEnd, kFixed32 };
+using proto::take_field, proto::take_value, proto::Wire, proto::WireField, proto::WireValue;
 
-struct WireValue {
-  Wire wire = Wire::kVarint;
-  uint64_t number = 0;
-  ByteView bytes = {};  // of kBytes, or the fields of a group
-};
-struct WireField {
-  int32_t number = 0;
-  WireValue value;
-};
-
-// These take something from the beginning of `in`. They return false if it is malformed or cut short.
-bool take_value(ByteView& in, Wire wire, WireValue& value);  // not of a group
-bool take_field(ByteView& in, WireField& field);
-// The path to a record's message: its index in the file, and then in each message around it.
+// Takes the path to a record's message: its index in the file, and then in each message around it.
 bool take_indexes(ByteView& in, std::vector<int32_t>& indexes);
 
 void put_varint(uint64_t number, std::string& out);
