@@ -2145,12 +2145,24 @@ components:
         records_in: {type: number, description: 'Per second, over the last 10 to 20 seconds, with batches that are repeated or refused.'}
         bytes_in: {type: number}
         idle_ms: {type: integer, description: Since its last batch.}
+    ClientMetric:
+      type: object
+      required: [client_id, client_instance_id, software, name, labels, value, age_ms]
+      properties:
+        client_id: {type: string}
+        client_instance_id: {type: string}
+        software: {type: string}
+        name: {type: string}
+        labels: {type: string, description: 'Such as `node_id=1,partition=0`.'}
+        value: {type: number}
+        age_ms: {type: integer, description: Since the client has pushed it.}
     TopicClients:
       type: object
-      required: [groups, producers]
+      required: [groups, producers, metrics]
       properties:
         groups: {type: array, items: {$ref: '#/components/schemas/TopicConsumer'}}
         producers: {type: array, items: {$ref: '#/components/schemas/TopicProducer'}}
+        metrics: {type: array, items: {$ref: '#/components/schemas/ClientMetric'}, description: 'What they have pushed, if a subscription asks for it.'}
     GroupRow:
       type: object
       required: [group, coordinator, state, type, protocol_type, reason, activity]

@@ -500,6 +500,7 @@ std::string render_broker_metrics(Services& services, BrokerState state) {
     services.groups.lag->show(sink);
     services.declarations.show(sink);
     services.schemas.show(sink);
+    services.client_metrics.show(sink);
     services.partitions.stable_offsets->show(sink);
     collect_links(sink, links);
     if (services.archive.archiver) collect_archive(sink, services.archive, numbers.archive);

@@ -82,13 +82,24 @@ constexpr Setting kRows[] = {
     {.name = "socket.send.buffer.bytes", .type = kInt, .unit = kBytes, .default_value = "102400", .standing = kUnbuilt,
      .doc = "Send buffer of a connection; -1 uses the system's default."},
     {.name = "telemetry.max.bytes", .type = kInt, .unit = kBytes, .default_value = "1048576",
-     .allowed = "[1,]", .standing = kUnbuilt,
-     .doc = "Maximum size of a client's metrics in one request."},
+     .allowed = "[1,]",
+     .doc = "Maximum size of a client's metrics in one request, both before and after decompression."},
+};
+
+constexpr Setting kSubscriptionRows[] = {
+    {.name = "interval.ms", .type = kInt, .unit = kMilliseconds, .default_value = "300000",
+     .doc = "How often clients push their metrics."},
+    {.name = "match", .type = kList, .default_value = "",
+     .doc = "Patterns that a client must all match, such as `client_id=shop-.*`."},
+    {.name = "metrics", .type = kList, .default_value = "",
+     .doc = "Prefixes of the names of the metrics that clients push, or `*` for all."},
 };
 // clang-format on
 
 }  // namespace
 
 std::span<const Setting> network_settings() { return kRows; }
+
+std::span<const Setting> subscription_settings() { return kSubscriptionRows; }
 
 }  // namespace tributary::config

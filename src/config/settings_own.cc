@@ -126,6 +126,9 @@ constexpr Setting kRows[] = {
     {.name = "controller.quorum.size", .type = kInt, .allowed = "[1,]", .own = true, .listed = false,
      .doc = "Number of controllers that the cluster begins with and should have. By default the number of addresses in "
             "`controller.quorum.bootstrap.servers`, or 3 if it has the name of a DNS service."},
+    {.name = "telemetry.max.series", .type = kInt, .default_value = "50000", .allowed = "[0,]", .own = true,
+     .listed = false,
+     .doc = "Series that this broker keeps of the metrics of all clients. Further ones are dropped and counted."},
     {.name = "group.lag.interval.ms", .type = kInt, .unit = kMilliseconds, .default_value = "30000",
      .allowed = "[0,]", .own = true, .listed = false,
      .doc = "How often a coordinator measures the lag of its groups for the metrics; 0: never."},

@@ -4,13 +4,15 @@
     metrics.py            fails if the page differs from real scrapes, or if no scrape has a metric that the sources name
     metrics.py --write    writes the page
 
-The scrapes come from scenarios of daemon_sim, and from one real daemon with SASL, a quota and a schema registry.
+The scrapes come from scenarios of daemon_sim, and from one real daemon with SASL, a quota, a schema registry and
+a client that pushes metrics.
 """
 import difflib
 import json
 import pathlib
 import re
 import socket
+import struct
 import subprocess
 import sys
 import tempfile
@@ -19,6 +21,7 @@ from collections.abc import Iterator
 
 from harness import BIN, ROOT
 from harness.processes import Daemon, options_for
+from harness.waiting import until
 
 PAGE = ROOT / "docs/reference/metrics.md"
 HEAD = """# Metrics
@@ -51,6 +54,30 @@ def free_ports(count: int) -> list[int]:
     return ports
 
 
+def sized(data: bytes, plus: int = 1) -> bytes:
+    """As a short text of Kafka's flexible versions, or of Protobuf."""
+    return bytes([len(data) + plus]) + data
+
+
+def push_metrics(address: str) -> None:
+    """Subscribes to all metrics, and pushes a gauge and a counter."""
+    host, port = address.split(":")
+    with socket.create_connection((host, int(port))) as line, line.makefile("rb") as answers:
+        def ask(key: int, version: int, body: bytes) -> bytes:
+            frame = struct.pack(">hhih", key, version, 1, 0) + b"\0" + body + b"\0"
+            line.sendall(struct.pack(">i", len(frame)) + frame)
+            return answers.read(int.from_bytes(answers.read(4), "big"))[11:]  # without header, throttle time and error
+
+        def field(number: int, data: bytes) -> bytes:
+            return bytes([number << 3 | 2]) + sized(data, 0)
+
+        ask(44, 1, b"\2\x10" + sized(b"all") + b"\2" + sized(b"metrics") + b"\0" + sized(b"*") + b"\0\0\0")
+        until("the subscription counts", lambda: ask(71, 0, bytes(16)).endswith(sized(b"*") + b"\0"), 10)
+        point = field(1, b"\x21" + struct.pack("<d", 1))
+        metrics = field(2, field(1, b"gauge") + field(5, point)) + field(2, field(1, b"sum") + field(7, point + b"\x18\1"))
+        ask(72, 0, ask(71, 0, bytes(16))[:20] + b"\0\0" + sized(field(1, field(2, metrics))))
+
+
 def real_scrape(work: pathlib.Path) -> str:
     plain, closed, admin, schemas = (f"127.0.0.1:{port}" for port in free_ports(4))
     (work / "keys").write_text('{"keys": []}')
@@ -65,6 +92,7 @@ def real_scrape(work: pathlib.Path) -> str:
     with Daemon(options_for(settings), work / "log").ready():
         for command in "topic create orders", "quota set --each-user producer_byte_rate=1000", "produce orders":
             subprocess.run([BIN / "tributary", "-X", plain, *command.split()], input=b"x" * 11_500, stdout=subprocess.DEVNULL, check=True)
+        push_metrics(plain)
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{admin}/metrics") as answer:
             return str(answer.read().decode())
 

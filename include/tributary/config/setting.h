@@ -1,7 +1,7 @@
 // The table of all broker and topic settings. The loader, the checks of dynamic configuration,
 // DescribeConfigs, --print-defaults and docs/reference/configuration.md use it.
 //
-// Settings that Kafka has, have the names, types, defaults and ranges of Apache Kafka 4.3. The table is
+// Settings that Kafka has, have the names, types, defaults and ranges of Apache Kafka 4.4. The table is
 // constant: any thread may read it.
 #pragma once
 #include <cstdint>
@@ -87,6 +87,8 @@ const Setting* find_setting(std::string_view name);
 
 std::span<const TopicSetting> topic_settings();  // sorted by name
 const TopicSetting* find_topic_setting(std::string_view name);
+
+std::span<const Setting> subscription_settings();  // of a subscription to client metrics
 
 // Returns the names of the same setting in order of precedence, such as log.retention.ms, .minutes and
 // .hours. DescribeConfigs lists them as synonyms. For `listener.name.<l>.<key>` these are the name itself and

@@ -79,6 +79,7 @@ class Connection final
   const BoundListener& listener() const { return listener_; }
   const security::Caller& caller() const { return caller_; }
   const std::string& host() const { return host_; }  // of the peer, as Kafka writes it: "/127.0.0.1"
+  const std::string& peer() const { return peer_; }  // its address and port
   int64_t last_active_ns() const { return last_active_ns_; }
   bool closed() const { return closed_; }
   bool input_ended() const { return input_ended_; }  // the client will send no more
@@ -88,6 +89,7 @@ class Connection final
     virtual ~Note() = default;
   };
   std::shared_ptr<const Note> quotas;
+  std::shared_ptr<const Note> software;  // what the client has named in ApiVersions
   std::shared_ptr<const void> counted_as_anonymous;
   std::function<void()> after_close;  // for what the client holds as long as it is connected
   // What a producer is told because a leader has gone silent.

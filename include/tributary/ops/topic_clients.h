@@ -1,6 +1,7 @@
 // Who reads a topic, and who writes to it. Only Tributary's brokers tell that.
 #pragma once
 #include "tributary/ops/groups.h"
+#include "tributary/reports/activity.h"
 
 namespace tributary::ops {
 
@@ -27,6 +28,8 @@ struct TopicProducer {
 struct TopicClients {
   std::vector<TopicConsumer> groups;     // the largest lag first
   std::vector<TopicProducer> producers;  // the fastest first
+  // What these clients have pushed about themselves (KIP-714), and what any client has about the topic.
+  std::vector<reports::ClientMetric> metrics = {};
 };
 
 // A broker that does not tell all of its clients is a failure in the report.

@@ -12,14 +12,16 @@ struct Activity {
   int64_t connections = -1, size_bytes = -1;  // with samples
   bool has_archive = false;                   // with partitions
   bool is_off = false;                        // with groups: the broker does not measure them
-  bool is_partial = false;                    // with readers and writers: there are too many to know all
+  bool is_partial = false;                    // with clients: there are too many to know all
   std::vector<Row> items = {};
+  bool has_client_metrics = false;  // with writers: it can answer kClientMetrics
 
   void fields(auto& f) {
     if (f.has(connections >= 0)) f("connections", connections, "size_bytes", size_bytes);
     if (f.has(has_archive)) f("has_archive", has_archive);
     if (f.has(is_off)) f("is_off", is_off);
     if (f.has(is_partial)) f("is_partial", is_partial);
+    if (f.has(has_client_metrics)) f("has_client_metrics", has_client_metrics);
     f.required("items", items);
   }
 };
@@ -144,7 +146,7 @@ struct GroupProgress {
 };
 inline constexpr Question<SomeGroups, Activity<GroupProgress>> kGroupProgress{kActivity, "progress"};
 
-// These two name users and groups, so they need DESCRIBE on the cluster, too.
+// These name users and groups, so they need DESCRIBE on the cluster, too.
 struct OneTopic {
   std::string topic;
 
@@ -165,5 +167,28 @@ struct TopicWriter {  // a producer, as one shard knows it
   void cells(auto& f) { f.cells(client_id, principal, host, records_in, bytes_in, idle_ms); }
 };
 inline constexpr Question<OneTopic, Activity<TopicWriter>> kTopicWriters{kActivity, "writers"};
+
+struct SomeClients {
+  struct Client {  // a producer, or the members of a group
+    std::string client_id, host, group;
+
+    void cells(auto& f) { f.cells(client_id, host, group); }
+  };
+
+  std::string topic;
+  std::vector<Client> clients;
+
+  void fields(auto& f) { f("topic", topic, "clients", clients); }
+};
+// A series that any client has pushed about the topic, or that one of these clients has pushed about itself.
+struct ClientMetric {
+  Uuid instance;
+  std::string client_id, software, name, labels;
+  double value = 0;
+  int64_t age_ms = 0;
+
+  void cells(auto& f) { f.cells(instance, client_id, software, name, labels, value, age_ms); }
+};
+inline constexpr Question<SomeClients, Activity<ClientMetric>> kClientMetrics{kActivity, "client_metrics"};
 
 }  // namespace tributary::reports

@@ -216,16 +216,22 @@ void tell_writers(Shard& shard, const reports::OneTopic& asked, TakeParts done) 
   if (!topic) return done(in_parts(Writers{}));
   ask_shards(
       shard.node(), [id = topic->id](Shard& each) { return writers_at(each, id); },
-      [&pool = shard.node().disk_pool, done = std::move(done)](std::vector<Writers>& by_shard) mutable {
-        net::post(pool, [by_shard = std::move(by_shard), done = std::move(done)]() mutable {
-          Writers all;
-          for (Writers& some : by_shard) {
-            all.is_partial = all.is_partial || some.is_partial;
-            std::ranges::move(some.items, std::back_inserter(all.items));
-          }
-          done(in_parts(std::move(all)));
-        });
+      [&services = shard.services(), done = std::move(done)](std::vector<Writers>& by_shard) mutable {
+        net::post(services.node.disk_pool,
+                  [&services, by_shard = std::move(by_shard), done = std::move(done)]() mutable {
+                    Writers all{.has_client_metrics = services.client_metrics.has_reports()};
+                    for (Writers& some : by_shard) {
+                      all.is_partial = all.is_partial || some.is_partial;
+                      std::ranges::move(some.items, std::back_inserter(all.items));
+                    }
+                    done(in_parts(std::move(all)));
+                  });
       });
+}
+
+void tell_client_metrics(Shard& shard, reports::SomeClients asked, TakeParts done) {
+  net::post(shard.node().disk_pool, [&metrics = shard.services().client_metrics, asked = std::move(asked),
+                                     done = std::move(done)] { done(in_parts(metrics.tell(asked))); });
 }
 
 }  // namespace
@@ -243,12 +249,15 @@ void ask_activity(Shard& shard, std::string_view question, TakeParts done) {
   if (ask == kTopicReaders.ask)
     return tell_of_groups(shard, reader_rows, kTopicReaders.read(question), std::move(done));
   if (ask == kTopicWriters.ask) return tell_writers(shard, kTopicWriters.read(question), std::move(done));
+  if (ask == kClientMetrics.ask)
+    return tell_client_metrics(shard, kClientMetrics.read(question), std::move(done));
   done(as_fault(kUnknownQuestion));
 }
 
 bool asks_for_clients(std::string_view question) {
   const std::string ask = reports::understood<reports::Asking<>>(question).ask;
-  return ask == reports::kTopicReaders.ask || ask == reports::kTopicWriters.ask;
+  return ask == reports::kTopicReaders.ask || ask == reports::kTopicWriters.ask ||
+         ask == reports::kClientMetrics.ask;
 }
 
 }  // namespace tributary::broker

@@ -91,6 +91,16 @@ constexpr Api for_share_state(Requirement needs) {
   return handled<typename StateApi<kVerb>::Request, &serve_share_state<kVerb>>(needs);
 }
 
+template <typename Message>
+void to_client_metrics(RequestPtr request, const Message& message) {
+  ClientMetrics& metrics = request->services().client_metrics;
+  metrics.serve(std::move(request), message);
+}
+template <typename Message>
+constexpr Api for_telemetry() {
+  return handled<Message, &to_client_metrics<Message>>(Requirement::nothing());
+}
+
 namespace table {
 
 using enum security::AclOperation;
@@ -169,6 +179,8 @@ constexpr auto kLater = std::to_array<Api>({
     forwarded<UnregisterBrokerRequest>(cluster(kAlter)),
     handled<DescribeTransactionsRequest, &describe_transactions>(named("DESCRIBE on transactional id")),
     handled<ListTransactionsRequest, &list_transactions>(named("DESCRIBE on transactional id")),
+    for_telemetry<GetTelemetrySubscriptionsRequest>(),
+    for_telemetry<PushTelemetryRequest>(),
     answered<ListConfigResourcesRequest, &list_config_resources>(cluster(kDescribeConfigs)),
     handled<ConsumerGroupHeartbeatRequest, &consumer_group_heartbeat>(
         named("READ on group, DESCRIBE on topic")),

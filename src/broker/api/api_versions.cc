@@ -32,10 +32,12 @@ void add_forwarded(wire::ApiVersionsResponse& response, Api api, const net::Peer
   if (api.advertised_min <= api.max_version) add_api(response, api);
 }
 
-void add_apis(wire::ApiVersionsResponse& response, bool in_cluster,
+void add_apis(wire::ApiVersionsResponse& response, bool in_cluster, bool wants_metrics,
               const net::PeerChannel::Served* controller) {
   for (const Api& api : api_table().rows()) {
-    if (api.in_clusters && !in_cluster) continue;
+    const bool is_for_metrics =
+        api.key == wire::ApiKey::kGetTelemetrySubscriptions || api.key == wire::ApiKey::kPushTelemetry;
+    if ((api.in_clusters && !in_cluster) || (is_for_metrics && !wants_metrics)) continue;
     if (controller != nullptr && api.forwarded) {
       add_forwarded(response, api, *controller);
     } else {
@@ -90,7 +92,10 @@ void api_versions(RequestPtr request) {
   }
   if (const auto probe = wire::find_own_tag(message.unknown_tags))
     return answer_probe(std::move(request), as_text(*probe));
-  add_apis(response, !request->node().is_single_node, request->shard().controller_apis().get());
+  const bool wants_metrics = has_subscriptions(*request->shard().image());
+  if (wants_metrics) note_software(request->connection(), message);
+  add_apis(response, !request->node().is_single_node, wants_metrics,
+           request->shard().controller_apis().get());
   add_features(response, *request->shard().image(), version, request->node().is_single_node);
   request->respond(response);
 }

@@ -33,7 +33,9 @@ std::string protocol_docs_markdown() {
   text +=
       "\n\\* Only in a [cluster](../operate/clusters.md), whether its controllers are Tributary's or Apache "
       "Kafka's."
-      "\n\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED without `authorizer.class.name`.";
+      "\n\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED without `authorizer.class.name`."
+      "\nThe two APIs for telemetry are advertised only while the cluster has a "
+      "[subscription](../operate/monitoring.md#metrics-of-clients).";
   for (const Api& api : api_table().rows()) {
     if (api.advertised_min == api.min_version) continue;
     text += fmt::format(

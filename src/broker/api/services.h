@@ -9,6 +9,7 @@
 #include "security/node_security.h"
 #include "share_state/share_state_service.h"
 #include "shares/share_service.h"
+#include "telemetry/client_metrics.h"
 #include "transactions/transaction_service.h"
 #include "tributary/broker/broker.h"
 
@@ -31,6 +32,7 @@ struct Services {
   GroupService groups{partitions, coordinators};
   TransactionService transactions{cluster, coordinators};
   TrafficSampler activity{node, shard_count};
+  ClientMetrics client_metrics{node};
   SchemaService schemas{node, [this] { return links.hold.reason(); }};
   LinkService links{groups, schemas};
   ArchiveService archive{links};

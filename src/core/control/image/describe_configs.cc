@@ -63,8 +63,7 @@ class Describer {
       case ResourceType::kBroker:
         return broker_rows(resource.resource_name);
       case ResourceType::kClientMetrics:
-        return stored_rows(ResourceType::kClientMetrics, resource.resource_name,
-                           ConfigSource::kClientMetrics);
+        return subscription_rows(resource.resource_name);
       case ResourceType::kGroup:
         return group_rows(resource.resource_name);
       default:
@@ -148,7 +147,21 @@ class Describer {
     return rows;
   }
 
-  // This program does not use these settings and has no defaults for them, so it returns only the set values.
+  Rows subscription_rows(std::string_view name) {
+    Rows rows = stored_rows(ResourceType::kClientMetrics, name, ConfigSource::kClientMetrics);
+    if (!rows) return rows;
+    for (const config::Setting& setting : config::subscription_settings()) {
+      if (!wanted(setting.name)) continue;
+      auto row = std::ranges::find_if(*rows, [&](const auto& one) { return one.name == setting.name; });
+      if (row == rows->end())
+        row = rows->insert(row, make_row(setting.name, std::string(*setting.default_value), {}, false));
+      row->config_type = static_cast<int8_t>(setting.type);
+      if (request_.include_documentation) row->documentation = setting.doc;
+    }
+    return rows;
+  }
+
+  // Returns only the values that are set.
   Rows stored_rows(ResourceType type, std::string_view name, ConfigSource source) {
     if (name.empty()) return invalid("The name must not be empty");
     Rows rows;

@@ -60,7 +60,7 @@ std::string changed_list(const std::string& present, Operation operation, std::s
   return join(parts);
 }
 
-// The type and the default of a topic setting or a broker setting.
+// The type and the default of a setting.
 struct Schema {
   bool is_list = false;
   std::string default_value;
@@ -71,6 +71,11 @@ Schema schema_of(ResourceType type, std::string_view name) {
     const auto* setting = config::find_topic_setting(name);
     if (setting == nullptr) return {};
     return {setting->type == config::ValueType::kList, std::string(setting->default_value.value_or(""))};
+  }
+  if (type == ResourceType::kClientMetrics) {
+    const auto all = config::subscription_settings();
+    const auto found = std::ranges::find(all, name, &config::Setting::name);
+    return {found != all.end() && found->type == config::ValueType::kList, ""};
   }
   const auto* setting = config::find_setting(name);
   if (setting == nullptr) return {};
@@ -143,7 +148,6 @@ class ConfigAlterer {
       case ResourceType::kBroker:
         return name.empty() ? Checked<void>{} : check_node(name);
       case ResourceType::kClientMetrics:
-        if (brokers_ == Brokers::kOnlyThisOne) break;  // this program requests no metrics from its clients
         if (name.empty()) return refuse(ErrorCode::kInvalidRequest, "Subscription name can't be empty");
         return {};
       case ResourceType::kGroup:

@@ -5,10 +5,10 @@
 #include <charconv>
 
 #include "plans/archive_readers.h"
-#include "tributary/base/parse_number.h"
 #include "tributary/config/archive_store.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/validate.h"
+#include "tributary/telemetry/subscription.h"
 #include "tributary/wire/schema_topics.h"
 
 namespace tributary::control {
@@ -178,35 +178,19 @@ Checked<void> check_with_files(const ConfigMap& configs, const SettingNames& tou
 }
 
 Checked<void> check_client_metrics(const ConfigMap& configs) {
-  constexpr std::string_view kMatched[] = {"client_instance_id",    "client_id",
-                                           "client_software_name",  "client_software_version",
-                                           "client_source_address", "client_source_port"};
   for (const auto& [name, value] : configs) {
     TRIBUTARY_TRY_API(check_size(value));
-    if (name != "metrics" && name != "interval.ms" && name != "match")
+    if (std::ranges::count(config::subscription_settings(), name, &config::Setting::name) == 0)
       return refuse(ErrorCode::kInvalidRequest,
                     fmt::format("Unknown client metrics configuration: {}", name));
   }
-  if (const std::string* interval = find_value(&configs, "interval.ms")) {
-    const auto ms = parse_number<int32_t>(*interval);
-    if (!ms || *ms < 100 || *ms > 3'600'000)
-      return refuse(
-          ErrorCode::kInvalidRequest,
-          fmt::format("Invalid value {} for interval.ms, interval must be between 100 and 3600000 (1 hour)",
-                      *interval));
-  }
-  const std::string* match = find_value(&configs, "match");
-  std::string_view rest = match ? std::string_view(*match) : std::string_view();
-  while (!rest.empty()) {
-    const std::string_view pattern = rest.substr(0, rest.find(','));
-    rest.remove_prefix(std::min(pattern.size() + 1, rest.size()));
-    const size_t equals = pattern.find('=');
-    std::string name(pattern.substr(0, equals));
-    std::erase(name, ' ');
-    if (equals == std::string_view::npos || std::ranges::find(kMatched, name) == std::end(kMatched))
-      return refuse(ErrorCode::kInvalidConfig, fmt::format("Illegal client matching pattern: {}", pattern));
-  }
-  return {};
+  const auto subscription = telemetry::Subscription::parse(configs);
+  if (!subscription) return refuse(ErrorCode::kInvalidConfig, subscription.error().message);
+  const int32_t ms = subscription->interval_ms;
+  if (ms >= telemetry::kLeastIntervalMs && ms <= telemetry::kMostIntervalMs) return {};
+  return refuse(ErrorCode::kInvalidRequest,
+                fmt::format("Invalid value {} for interval.ms, interval must be between {} and {} (1 hour)",
+                            ms, telemetry::kLeastIntervalMs, telemetry::kMostIntervalMs));
 }
 
 }  // namespace tributary::control

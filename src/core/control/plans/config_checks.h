@@ -24,7 +24,7 @@ Checked<void> check_broker_configs(ConfigMap& configs, const SettingNames& touch
 // `configs` is the group's complete configuration.
 Checked<void> check_group_configs(const ConfigMap& configs, const SettingNames& touched,
                                   const ConfigView& view);
-// Checks a subscription to client metrics. Only Apache Kafka's brokers use it (KIP-714).
+// Checks a subscription to client metrics (KIP-714).
 Checked<void> check_client_metrics(const ConfigMap& configs);
 // Refuses touched values with which the broker would not start if they were in its files. `values` are the
 // settings there.

@@ -96,6 +96,13 @@ void print_topic_clients(Output& out, const TopicClients& clients, const TopicCl
     producers.add({cell_of(one.client_id), one.principal, one.host, fmt::format("{:.1f}", one.records_in),
                    fmt::format("{:.0f}", one.bytes_in), std::to_string(one.idle_ms / 1000)});
   out.print(producers);
+  if (clients.metrics.empty()) return;
+  out.section("METRICS");
+  Table metrics({"CLIENT-ID", "INSTANCE", "NAME", "LABELS", "VALUE"});
+  for (const reports::ClientMetric& one : clients.metrics)
+    metrics.add({cell_of(one.client_id), one.instance.to_string(), one.name, cell_of(one.labels),
+                 fmt::format("{:.10g}", one.value)});
+  out.print(metrics);
 }
 
 void print_described_topics(Output& out, const std::vector<DescribedTopic>& topics,

@@ -1,6 +1,6 @@
 import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
-import { TopicClients, TopicConsumer, TopicProducer } from "../api/schema";
+import { ClientMetric, TopicClients, TopicConsumer, TopicProducer } from "../api/schema";
 import { href } from "../app/route";
 import { GroupState } from "../groups/group";
 import { ReasonCell } from "../groups/reason";
@@ -9,6 +9,8 @@ import { LocalTable, SearchBox, useListing } from "../ui/lists";
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink } from "../ui/View";
+
+const ago = (ms: number) => (ms < 2000 ? "just now" : `${milliseconds(ms - (ms % 1000))} ago`);
 
 const GROUPS: Column<TopicConsumer>[] = [
   {
@@ -58,13 +60,40 @@ const PRODUCERS: Column<TopicProducer>[] = [
     look: "number",
     sort: "idle",
     by: ({ idle_ms }) => idle_ms,
-    cell: ({ idle_ms }) => (idle_ms < 2000 ? "just now" : `${milliseconds(idle_ms - (idle_ms % 1000))} ago`),
+    cell: ({ idle_ms }) => ago(idle_ms),
   },
+];
+
+const METRICS: Column<ClientMetric>[] = [
+  {
+    title: "Client",
+    look: "prose",
+    sort: "client",
+    by: (one) => one.client_id,
+    cell: (one) => <span title={`Instance ${one.client_instance_id}`}>{one.client_id || UNKNOWN}</span>,
+  },
+  { title: "Software", look: "minor", cell: ({ software }) => software },
+  {
+    title: "Metric",
+    look: "prose",
+    sort: "metric",
+    by: ({ name }) => name,
+    cell: ({ name }) => name.replace(/^org\.apache\.kafka\./, ""),
+  },
+  { title: "Labels", look: "prose", cell: ({ labels }) => labels },
+  {
+    title: "Value",
+    look: "number",
+    sort: "value",
+    by: ({ value }) => value,
+    cell: ({ value }) => (Math.abs(value) >= 1000 ? integer(Math.round(value)) : String(Number(value.toPrecision(4)))),
+  },
+  { title: "Pushed", look: "number minor", cell: ({ age_ms }) => ago(age_ms) },
 ];
 
 export function ClientsPanel({ topic }: { topic: string }) {
   const clients = useResource<TopicClients>(pathOf("topics", topic, "/clients"), 3000);
-  const [readers, writers] = [useListing("groups-"), useListing("producers-")];
+  const [readers, writers, pushed] = [useListing("groups-"), useListing("producers-"), useListing("metrics-")];
   const isWhole = !clients.failures?.length;
   return (
     <>
@@ -100,6 +129,28 @@ export function ClientsPanel({ topic }: { topic: string }) {
               <p className="nothing">
                 {isWhole ? "No client has written to this topic lately." : "The producers are not known."} Links,
                 replays and restores are on the <a href={href(["map"])}>map</a>.
+              </p>
+            }
+          />
+        )}
+      </Panel>
+      <Panel
+        title="Metrics of clients"
+        detail="As they report them"
+        of={clients}
+        tools={<SearchBox label="Search metrics" listing={pushed} />}
+      >
+        {({ metrics }) => (
+          <LocalTable
+            label="Metrics of clients"
+            listing={pushed}
+            rows={metrics}
+            columns={METRICS}
+            textOf={({ client_id, name, labels }) => `${client_id} ${name} ${labels}`}
+            empty={
+              <p className="nothing">
+                No client of this topic reports metrics. Add a subscription with <code>kafka-client-metrics.sh</code>,
+                and then start the clients.
               </p>
             }
           />

@@ -60,6 +60,37 @@ Result<std::vector<TopicConsumer>> join_groups(Session& session,
   return groups;
 }
 
+// A client pushes to any one broker. If the clients are too many for one question, the first ones are named.
+Result<std::vector<reports::ClientMetric>> ask_client_metrics(
+    Session& session, const std::string& topic, const TopicClients& clients,
+    const ActivityReports<reports::TopicWriter>& writers) {
+  std::vector<reports::SomeClients::Client> named;
+  for (const TopicConsumer& one : clients.groups)
+    named.push_back({"", "", one.group.name.substr(0, kLongestAsked)});
+  for (const TopicProducer& one : clients.producers)
+    named.push_back({one.client_id.substr(0, kLongestAsked), one.host, ""});
+  if (!named.empty()) named = split_for_questions(named).front();
+  ActivityInquiry::Keys keys;
+  for (const auto& [broker, told] : writers) {
+    if (told.front().has_client_metrics) keys[broker] = {reports::kClientMetrics.key({topic, named})};
+  }
+  TRIBUTARY_ASSIGN(const auto answers, ActivityInquiry(session).ask<reports::ClientMetric>(keys));
+  std::vector<reports::ClientMetric> metrics;
+  for (const auto& [broker, told] : answers) {
+    if (told.front().is_partial)
+      session.report.note(
+          fmt::format("broker {} has more metrics of these clients; see its /metrics", broker));
+    metrics.insert(metrics.end(), told.front().items.begin(), told.front().items.end());
+  }
+  // A client that has changed its broker is known to both for a while.
+  const auto series = [](const auto& one) {
+    return std::tie(one.client_id, one.instance, one.name, one.labels);
+  };
+  std::ranges::sort(metrics, {}, [&](const auto& one) { return std::pair(series(one), one.age_ms); });
+  metrics.erase(std::ranges::unique(metrics, {}, series).begin(), metrics.end());
+  return metrics;
+}
+
 }  // namespace
 
 Result<TopicClients> topic_clients(Session& session, const TopicClientsOptions& options) {
@@ -79,6 +110,7 @@ Result<TopicClients> topic_clients(Session& session, const TopicClientsOptions& 
   groups.reserve(clients.groups.size());
   for (TopicConsumer& one : clients.groups) groups.push_back(&one.group);
   explain_lags(session, groups);
+  TRIBUTARY_ASSIGN(clients.metrics, ask_client_metrics(session, options.topic, clients, writers));
   return clients;
 }
 
@@ -97,7 +129,17 @@ Json to_json(const TopicProducer& producer) {
 }
 
 Json to_json(const TopicClients& clients) {
-  return {{"groups", to_json(clients.groups)}, {"producers", to_json(clients.producers)}};
+  Json metrics = Json::array();
+  for (const reports::ClientMetric& one : clients.metrics)
+    metrics.push_back({{"client_id", one.client_id},
+                       {"client_instance_id", one.instance.to_string()},
+                       {"software", one.software},
+                       {"name", one.name},
+                       {"labels", one.labels},
+                       {"value", one.value},
+                       {"age_ms", one.age_ms}});
+  return {
+      {"groups", to_json(clients.groups)}, {"producers", to_json(clients.producers)}, {"metrics", metrics}};
 }
 
 }  // namespace tributary::ops
