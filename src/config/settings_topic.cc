@@ -23,6 +23,7 @@ constexpr Synonym kIndexIntervalBytes[] = {{"log.index.interval.bytes"}};
 constexpr Synonym kLocalRetentionBytes[] = {{"log.local.retention.bytes"}};
 constexpr Synonym kLocalRetentionMs[] = {{"log.local.retention.ms"}};
 constexpr Synonym kMaxCompactionLagMs[] = {{"log.cleaner.max.compaction.lag.ms"}};
+constexpr Synonym kMaxDecompressedMessageBytes[] = {{"max.decompressed.message.bytes"}};
 constexpr Synonym kMaxMessageBytes[] = {{"message.max.bytes"}};
 constexpr Synonym kMessageTimestampAfterMaxMs[] = {{"log.message.timestamp.after.max.ms"}};
 constexpr Synonym kMessageTimestampBeforeMaxMs[] = {{"log.message.timestamp.before.max.ms"}};
@@ -31,6 +32,8 @@ constexpr Synonym kMinCleanableDirtyRatio[] = {{"log.cleaner.min.cleanable.ratio
 constexpr Synonym kMinCompactionLagMs[] = {{"log.cleaner.min.compaction.lag.ms"}};
 constexpr Synonym kMinInsyncReplicas[] = {{"min.insync.replicas"}};
 constexpr Synonym kPreallocate[] = {{"log.preallocate"}};
+constexpr Synonym kRemoteCopyLagBytes[] = {{"log.remote.copy.lag.bytes"}};
+constexpr Synonym kRemoteCopyLagMs[] = {{"log.remote.copy.lag.ms"}};
 constexpr Synonym kRetentionBytes[] = {{"log.retention.bytes"}};
 constexpr Synonym kRetentionMs[] = {
     {"log.retention.ms"}, {"log.retention.minutes", kMinute}, {"log.retention.hours", kHour}};
@@ -92,6 +95,9 @@ constexpr TopicSetting kRows[] = {
     {.name = "max.compaction.lag.ms", .type = kLong, .unit = kMilliseconds,
      .default_value = "9223372036854775807", .allowed = "[1,]", .synonyms = kMaxCompactionLagMs,
      .doc = "Maximum time that a record stays uncompacted."},
+    {.name = "max.decompressed.message.bytes", .type = kInt, .unit = kBytes, .default_value = "2147483639",
+     .allowed = "[1,2147483639]", .synonyms = kMaxDecompressedMessageBytes,
+     .doc = "Maximum size of one record in a compressed batch of a producer, after decompression."},
     {.name = "max.message.bytes", .type = kInt, .unit = kBytes, .default_value = "1048588", .allowed = "[0,]",
      .synonyms = kMaxMessageBytes,
      .doc = "Maximum size of a batch of records, after compression."},
@@ -115,6 +121,12 @@ constexpr TopicSetting kRows[] = {
      .doc = "Number of in-sync replicas that writes with acks=all require."},
     {.name = "preallocate", .type = kBoolean, .default_value = "false", .synonyms = kPreallocate,
      .doc = "Has no effect: the files of this broker grow as records arrive."},
+    {.name = "remote.copy.lag.bytes", .type = kLong, .unit = kBytes, .default_value = "-1", .allowed = "[-1,]",
+     .synonyms = kRemoteCopyLagBytes,
+     .doc = "Has no effect: the archive is a backup too, so uploads are not put off."},
+    {.name = "remote.copy.lag.ms", .type = kLong, .unit = kMilliseconds, .default_value = "0", .allowed = "[-1,]",
+     .synonyms = kRemoteCopyLagMs,
+     .doc = "Has no effect, like `remote.copy.lag.bytes`."},
     {.name = "remote.log.copy.disable", .type = kBoolean, .default_value = "false",
      .doc = "Stop copying to tiered storage. Consumers can still read what is there."},
     {.name = "remote.log.delete.on.disable", .type = kBoolean, .default_value = "false",

@@ -24,6 +24,7 @@ struct LogConfig {
   int64_t total_retention_ms = -1;
   int64_t total_retention_bytes = -1;
   int64_t max_message_bytes = 1048588;
+  int64_t max_decompressed_message_bytes = 2147483639;  // of one record, without its length
   wire::TimestampType timestamp_type = wire::TimestampType::kCreateTime;
   int64_t timestamp_before_max_ms = INT64_MAX;
   int64_t timestamp_after_max_ms = 3600 * 1000;

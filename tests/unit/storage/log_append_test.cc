@@ -45,6 +45,15 @@ TEST_F(LogAppendTest, Batch_OverMaxMessageBytes_MessageTooLarge) {
   EXPECT_EQ(code_of(make_batch({.value_size = 50})), ErrorCode::kNone);
 }
 
+TEST_F(LogAppendTest, CompressedRecord_OverMaxDecompressedMessageBytes_InvalidRecord) {
+  LogConfig config;
+  config.max_decompressed_message_bytes = 200;
+  open(config);
+  EXPECT_EQ(code_of(make_batch({.value_size = 300, .codec = wire::Codec::kZstd})), ErrorCode::kInvalidRecord);
+  EXPECT_EQ(code_of(make_batch({.value_size = 150, .codec = wire::Codec::kZstd})), ErrorCode::kNone);
+  EXPECT_EQ(code_of(make_batch({.value_size = 300})), ErrorCode::kNone);
+}
+
 TEST_F(LogAppendTest, Batch_OverSegmentBytes_RecordListTooLarge) {
   LogConfig config;
   config.segment_bytes = 200;

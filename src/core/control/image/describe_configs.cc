@@ -127,23 +127,23 @@ class Describer {
     Rows rows = stored_rows(ResourceType::kGroup, group, ConfigSource::kGroup);
     if (!rows) return rows;
     const ConfigMap* configs = image_.find_config(ResourceType::kGroup, group);
-    const auto add = [&](std::string_view name, const config::Setting& setting,
-                         std::vector<ConfigSynonym> synonyms) {
-      if (!wanted(name)) return;
-      if (const std::string* own = find_value(configs, name))
-        synonyms.insert(synonyms.begin(), {std::string(name), *own, ConfigSource::kGroup});
+    const auto add = [&](std::string_view name, const config::Setting& setting) {
+      const std::string* own = find_value(configs, name);
+      if (!wanted(name) || (own == nullptr && !shown(setting))) return;
+      const std::string broker_name = fmt::format("group.{}", name);
+      std::vector<ConfigSynonym> synonyms;
+      if (config::find_setting(broker_name)) synonyms = view_.synonyms({broker_name}, broker_name);
+      if (own != nullptr) synonyms.insert(synonyms.begin(), {std::string(name), *own, ConfigSource::kGroup});
       std::erase_if(*rows, [&](const auto& row) { return row.name == name; });
-      rows->push_back(
-          make_row(name, synonyms.empty() ? std::string(*setting.default_value) : synonyms.front().value,
-                   synonyms, false));
+      std::optional<std::string> value(setting.default_value);
+      if (!synonyms.empty()) value = synonyms.front().value;
+      rows->push_back(make_row(name, std::move(value), synonyms, false));
       rows->back().config_type = static_cast<int8_t>(setting.type);
       if (request_.include_documentation) rows->back().documentation = setting.doc;
     };
-    for (const GroupSetting& setting : group_settings()) {
-      const std::string broker_name = setting.broker_name();
-      add(setting.name, *config::find_setting(broker_name), view_.synonyms({broker_name}, broker_name));
-    }
-    for (const config::Setting& setting : group_only_settings()) add(setting.name, setting, {});
+    for (const GroupSetting& setting : group_settings())
+      add(setting.name, *config::find_setting(setting.broker_name()));
+    for (const config::Setting& setting : group_only_settings()) add(setting.name, setting);
     return rows;
   }
 

@@ -106,6 +106,7 @@ void read_compression(const TopicReader& topic, storage::LogConfig& config) {
 
 void read_produce_rules(const TopicReader& topic, storage::LogConfig& config) {
   topic.number("max.message.bytes", config.max_message_bytes);
+  topic.number("max.decompressed.message.bytes", config.max_decompressed_message_bytes);
   config.timestamp_type = topic.text("message.timestamp.type") == "LogAppendTime"
                               ? wire::TimestampType::kLogAppendTime
                               : wire::TimestampType::kCreateTime;

@@ -37,12 +37,22 @@ constexpr GroupSetting kGroupSettings[] = {
      "group.streams.max.heartbeat.interval.ms"},
     {"streams.initial.rebalance.delay.ms", {}, {}},
     {"streams.num.standby.replicas", {}, "group.streams.max.standby.replicas"},
+    {"streams.num.warmup.replicas", {}, "group.streams.max.warmup.replicas"},
     {"streams.session.timeout.ms", "group.streams.min.session.timeout.ms",
      "group.streams.max.session.timeout.ms"},
+    {"streams.task.offset.interval.ms", "group.streams.min.task.offset.interval.ms", {}},
 };
 
 constexpr std::string_view kDeadLetterTopicSetting = "errors.deadletterqueue.topic.name";
 constexpr std::string_view kShareResetSetting = "share.auto.offset.reset";
+
+constexpr config::Setting offload_setting(std::string_view name) {
+  return {.name = name,
+          .type = config::ValueType::kBoolean,
+          .default_value = "true",
+          .standing = config::Standing::kInternal,
+          .doc = "Has no effect: only Kafka computes assignments on other threads."};
+}
 
 // clang-format off: one row of the table takes few lines
 constexpr config::Setting kGroupOnlySettings[] = {
@@ -57,6 +67,15 @@ constexpr config::Setting kGroupOnlySettings[] = {
      .doc = "With `read_committed`, a share group gets no records of open or aborted transactions."},
     {.name = "share.renew.acknowledge.enable", .type = config::ValueType::kBoolean, .default_value = "true",
      .doc = "Whether the members of a share group may renew their locks."},
+    {.name = "streams.acceptable.recovery.lag", .type = config::ValueType::kLong, .default_value = "10000",
+     .allowed = "[0,]", .standing = config::Standing::kInternal, .doc = "Lag of a task's state that counts as caught up."},
+    {.name = "streams.assignor.name", .type = config::ValueType::kString, .allowed = "sticky",
+     .doc = "The assignor of a streams group. There is only `sticky`."},
+    {.name = "streams.rack.aware.assignment.tags", .type = config::ValueType::kList, .default_value = "",
+     .doc = "Client tags whose lack a member of a streams group is told of."},
+    offload_setting("consumer.assignor.offload.enable"),
+    offload_setting("share.assignor.offload.enable"),
+    offload_setting("streams.assignor.offload.enable"),
 };
 // clang-format on
 
@@ -140,6 +159,13 @@ std::span<const config::Setting> group_only_settings() { return kGroupOnlySettin
 int32_t group_setting(const Image& image, const config::Values& values, NodeId node, std::string_view group,
                       std::string_view name) {
   return group_number(ConfigView(image, values, node), image.find_config(ResourceType::kGroup, group), name);
+}
+
+std::string group_text_setting(const Image& image, const config::Values& values, std::string_view group,
+                               std::string_view name) {
+  const ConfigMap* configs = image.find_config(ResourceType::kGroup, group);
+  return find_value(configs, name) ? group_text(configs, name)
+                                   : values.get_string(fmt::format("group.{}", name));
 }
 
 ShareSettings share_settings(const Image& image, const config::Values& values, NodeId node,

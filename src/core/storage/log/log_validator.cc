@@ -4,6 +4,7 @@
 
 #include "log/refuse_append.h"
 #include "segment/batch_rebuild.h"
+#include "tributary/base/varint.h"
 #include "tributary/storage/record_rule.h"
 
 namespace tributary::storage {
@@ -142,9 +143,23 @@ class RecordCheck {
   std::vector<AppendError::Record> errors_;
 };
 
-Verdict walk_records(ByteView payload, int32_t count, RecordCheck& check) {
+// Returns the size of the largest record that the batch may have, with its length in front.
+int64_t largest_record(const BatchView& batch, const ValidationRules& rules) {
+  if (batch.codec_id() == 0 || rules.origin != AppendOrigin::kClient) return INT64_MAX;
+  const int64_t body = rules.config.max_decompressed_message_bytes;
+  return body + static_cast<int64_t>(varint_size(2 * static_cast<uint64_t>(body)));
+}
+
+Verdict walk_records(ByteView payload, int32_t count, int64_t largest, RecordCheck& check) {
   wire::RecordIterator records(payload, count);
-  while (const auto record = records.next()) check.see(*record);
+  while (const auto record = records.next()) {
+    if (record->size > largest) [[unlikely]] {
+      return refuse(ErrorCode::kInvalidRecord,
+                    fmt::format("a record has {} bytes, more than the topic's max.decompressed.message.bytes",
+                                record->size));
+    }
+    check.see(*record);
+  }
   if (!records.ok()) return refuse(ErrorCode::kInvalidRecord, "a record of the batch is malformed");
   if (!records.at_end()) {
     return refuse(ErrorCode::kInvalidRecord, "the batch has bytes left over after its last record");
@@ -227,7 +242,9 @@ Verdict check_and_adapt(const BatchView& batch, const ValidationRules& rules, Va
   const Scratch scratch;
   const auto plain = inflate(batch, Scratch::buffer(), rules.config.inflated_limit);
   if (!plain) return tl::unexpected<AppendError>(plain.error());
-  if (auto verdict = walk_records(*plain, batch.record_count(), check); !verdict) return verdict;
+  if (auto verdict = walk_records(*plain, batch.record_count(), largest_record(batch, rules), check);
+      !verdict)
+    return verdict;
 
   const int target =
       rules.config.codec && !batch.is_control() ? static_cast<int>(*rules.config.codec) : batch.codec_id();
