@@ -29,6 +29,9 @@ struct GroupSettings {
   // Only for streams groups.
   int32_t initial_delay_ms = 3'000;
   int32_t standby_replicas = 0;
+  int32_t task_offset_interval_ms = 60'000;
+  int64_t acceptable_recovery_lag = 10'000;
+  std::vector<std::string> client_tags = {};  // that each member should have
 };
 
 // Numbers that save a heartbeat from looking at what has not changed. They are not negative.

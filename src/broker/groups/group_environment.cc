@@ -2,7 +2,9 @@
 
 #include "groups/shard_groups.h"
 #include "share_state/shard_share_states.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/base/random.h"
+#include "tributary/base/text.h"
 #include "tributary/control/group_settings.h"
 #include "tributary/group/view.h"
 
@@ -67,6 +69,13 @@ group::GroupSettings GroupEnvironment::settings(group::GroupType type, std::stri
   if (type == group::GroupType::kStreams) {
     found.initial_delay_ms = get("initial.rebalance.delay.ms");
     found.standby_replicas = get("num.standby.replicas");
+    found.task_offset_interval_ms = get("task.offset.interval.ms");
+    const auto text = [&](std::string_view name) {
+      return control::group_text_setting(*shard_.image(), shard_.values(), group, name);
+    };
+    found.acceptable_recovery_lag =
+        parse_number<int64_t>(text("streams.acceptable.recovery.lag")).value_or(0);
+    found.client_tags = split(text("streams.rack.aware.assignment.tags"), ',');
   }
   return found;
 }

@@ -97,6 +97,39 @@ TEST_F(StreamsGroupTest, StandbysAndEndpoints_FollowSettingsAndMembers) {
   EXPECT_THAT(a.endpoints, ElementsAre());
 }
 
+TEST_F(StreamsGroupTest, StaticMember_ComesBackToItsTasksWithoutANewEpoch) {
+  create_internal_topics();
+  a.streams->instance_id = "one";
+  ModernClient& b = instance("b");
+  settle();
+  const int32_t epoch = b.epoch;
+  ModernClient& heir = instance("heir");
+  heir.streams->instance_id = "one";
+  heir.streams->process_id = "a";
+  heir.info.client_host = "/elsewhere";
+  EXPECT_EQ(beat(heir), ErrorCode::kUnreleasedInstanceId);
+  EXPECT_EQ(beat_with(a, -2), ErrorCode::kNone);
+  restart();
+  settle();
+  EXPECT_EQ(heir.assigned, a.assigned);
+  EXPECT_EQ(b.epoch, epoch);
+  EXPECT_EQ(beat_with(a, epoch), ErrorCode::kFencedInstanceId);
+}
+
+TEST_F(StreamsGroupTest, MissingClientTags_AreToldFromVersion1On) {
+  create_internal_topics();
+  environment.group_settings.client_tags = {"zone"};
+  a.streams->task_offsets = {{{"1", 0, 5}, {"gone", 0, 5}}};
+  EXPECT_EQ(beat(a), ErrorCode::kNone);
+  EXPECT_THAT(a.statuses, ElementsAre());
+  a.info.version = 1;
+  beat(a);
+  EXPECT_THAT(a.statuses, ElementsAre(6));
+  a.streams->client_tags = {{{"zone", "a"}}};
+  beat(a);
+  EXPECT_THAT(a.statuses, ElementsAre());
+}
+
 TEST_F(StreamsGroupTest, ThreadsOfAnInstance_ShareOneEndpoint) {
   create_internal_topics();
   environment.group_settings.standby_replicas = 1;

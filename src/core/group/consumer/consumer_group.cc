@@ -75,46 +75,19 @@ Checked<ConsumerGroup::Response> ConsumerGroup::heartbeat(const RequestInfo& inf
 }
 
 Checked<ConsumerGroup::Response> ConsumerGroup::leave(const Request& request) {
-  const auto found = identify(request.member_id, request.instance_id);
-  TRIBUTARY_CHECKED(found);
-  if (ModernMember* member = *found; request.member_epoch == kLeaveEpoch) {
-    remove({&member, 1});
-  } else {
-    Progress away = member->progress;
-    away.epoch = kAwayEpoch;
-    away.revoking.clear();
-    for (Slot& slot : away.assigned) slot.since = 0;
-    member->rebalance_deadline_ms = kNoDeadline;
-    set_progress(*member, std::move(away));
-  }
+  TRIBUTARY_CHECKED(let_go(request.member_id, request.instance_id, request.member_epoch));
   return Response{.member_id = request.member_id, .member_epoch = request.member_epoch};
 }
 
-// Finds or adds a member that joins. A static member inherits all from the one that had its instance id.
+// Finds or adds a member that joins.
 Checked<ModernMember*> ConsumerGroup::admit(std::string_view id,
                                             const std::optional<std::string_view>& instance_id,
                                             bool is_classic) {
   if (id.empty()) return admit(environment_.random_id().to_string(), instance_id, is_classic);
-  ModernMember* known = find(id);
-  ModernMember* earlier = find_static(instance_id);
-  if (earlier == nullptr) {
-    if (known != nullptr) return known;
-    TRIBUTARY_CHECKED(check_room(config_.max_consumer_group_size));
-    return &member_named(id);
-  }
-  const bool is_released = is_classic || earlier->profile.classic || earlier->progress.epoch == kAwayEpoch;
-  if (known == earlier && !is_released) return known;  // it was fenced, or has missed the response
-  if (!is_released || (known != nullptr && known != earlier)) {
-    return refusal(ErrorCode::kUnreleasedInstanceId,
-                   fmt::format("Member {} at {} still has the instance id {}.", earlier->id,
-                               earlier->profile.client_host, *instance_id));
-  }
-  ModernMember estate = *earlier;
-  estate.progress.epoch = estate.progress.previous_epoch = kJoinEpoch;
-  erase(*earlier);
-  ModernMember& heir = add(id, std::move(estate.profile), std::move(estate.progress));
-  set_target(heir, std::move(estate.target));
-  return &heir;
+  if (ModernMember* earlier = find_static(instance_id)) return succeed(*earlier, id, is_classic);
+  if (ModernMember* known = find(id)) return known;
+  TRIBUTARY_CHECKED(check_room(config_.max_consumer_group_size));
+  return &member_named(id);
 }
 
 // Returns true if the subscription has changed.

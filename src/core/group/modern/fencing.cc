@@ -16,6 +16,40 @@ Checked<ModernMember*> ModernGroup::identify(std::string_view id,
                  fmt::format("Member {} has taken over the instance id {}.", member->id, *instance_id));
 }
 
+Checked<ModernMember*> ModernGroup::succeed(ModernMember& earlier, std::string_view id, bool is_classic) {
+  ModernMember* known = find(id);
+  const bool is_released = is_classic || earlier.profile.classic || earlier.progress.epoch == kAwayEpoch;
+  if (known == &earlier && !is_released) return known;  // it was fenced, or has missed the response
+  if (!is_released || (known != nullptr && known != &earlier)) {
+    return refusal(ErrorCode::kUnreleasedInstanceId,
+                   fmt::format("Member {} at {} still has the instance id {}.", earlier.id,
+                               earlier.profile.client_host, *earlier.profile.instance_id));
+  }
+  ModernMember estate = earlier;
+  estate.progress.epoch = estate.progress.previous_epoch = kJoinEpoch;
+  erase(earlier);
+  ModernMember& heir = add(id, std::move(estate.profile), std::move(estate.progress));
+  set_target(heir, std::move(estate.target));
+  return &heir;
+}
+
+Checked<void> ModernGroup::let_go(std::string_view id, const std::optional<std::string_view>& instance_id,
+                                  int32_t epoch) {
+  const auto found = identify(id, instance_id);
+  TRIBUTARY_CHECKED(found);
+  if (ModernMember* member = *found; epoch == kLeaveEpoch) {
+    remove({&member, 1});
+  } else {
+    Progress away = member->progress;
+    away.epoch = kAwayEpoch;
+    away.revoking.clear();
+    for (Slot& slot : away.assigned) slot.since = 0;
+    member->rebalance_deadline_ms = kNoDeadline;
+    set_progress(*member, std::move(away));
+  }
+  return {};
+}
+
 Checked<void> ModernGroup::check_room(int32_t limit) const {
   if (std::ssize(members_) < limit) return {};
   return refusal(ErrorCode::kGroupMaxSizeReached,

@@ -82,6 +82,11 @@ class ModernGroup {
   Checked<ModernMember*> identify(std::string_view id,
                                   const std::optional<std::string_view>& instance_id) const;
   ModernMember* find_static(const std::optional<std::string_view>& instance_id) const;
+  // A static member that joins inherits all from the one that had its instance id.
+  Checked<ModernMember*> succeed(ModernMember& earlier, std::string_view id, bool is_classic);
+  // A member leaves. With kAwayEpoch it keeps its slots until its session ends.
+  Checked<void> let_go(std::string_view id, const std::optional<std::string_view>& instance_id,
+                       int32_t epoch);
   Checked<void> check_room(int32_t limit) const;
   static Checked<void> check_epoch(const ModernMember& member, int32_t epoch, const Owned& owned);
 

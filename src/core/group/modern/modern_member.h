@@ -70,6 +70,9 @@ struct ModernMember {
   Slots target;
   Progress progress;
 
+  // Of the state of its tasks, as a member of a streams group has last reported them. They are in no record.
+  std::map<Slot, int64_t> task_offsets, task_end_offsets;
+
   int32_t awaited_epoch = 0;  // the last group epoch that it caused
   int64_t session_deadline_ms = kNoDeadline;
   int64_t rebalance_deadline_ms = kNoDeadline;  // to revoke; for a classic member, to join or sync

@@ -33,11 +33,13 @@ Description::Topology describe_topology(const Topology& topology, const TaskLayo
 
 }  // namespace
 
-StreamsGroup::Response StreamsGroup::response_for(const ModernMember& member, const Request& request,
-                                                  bool with_tasks) const {
+StreamsGroup::Response StreamsGroup::response_for(const ModernMember& member, const RequestInfo& info,
+                                                  const Request& request, bool with_tasks) const {
   Response response{{.member_id = member.id,
                      .member_epoch = member.progress.epoch,
                      .heartbeat_interval_ms = heartbeat_interval_ms(member),
+                     .task_offset_interval_ms = settings_.task_offset_interval_ms,
+                     .acceptable_recovery_lag = settings_.acceptable_recovery_lag,
                      .endpoint_information_epoch = endpoints_epoch_},
                     layout_->missing};
   if (with_tasks)
@@ -58,6 +60,11 @@ StreamsGroup::Response StreamsGroup::response_for(const ModernMember& member, co
   }
   if (layout_->obstacle) tell(*layout_->obstacle, layout_->detail);
   if (!shutdown_.empty()) tell(StreamsStatus::kShutdownApplication, shutdown_);
+  const auto lacks = [&](const std::string& tag) { return !member.profile.tags.contains(tag); };
+  if (info.version >= 1 && std::ranges::any_of(settings_.client_tags, lacks))
+    tell(
+        StreamsStatus::kMissingClientTags,
+        "The member lacks a tag of streams.rack.aware.assignment.tags. Set client.tag.KEY for each of them.");
   return response;
 }
 
@@ -104,7 +111,8 @@ StreamsGroup::Described StreamsGroup::describe() {
   Described group{.group_id = id_,
                   .group_state = state_name(state()),
                   .group_epoch = epoch_,
-                  .assignment_epoch = target_epoch_};
+                  .assignment_epoch = target_epoch_,
+                  .assignor_name = "sticky"};
   if (topology_) group.topology = describe_topology(*topology_, has_tasks() ? &*layout_ : nullptr);
   const auto list = [this](const Slots& slots, Description::Assignment& to) {
     list_tasks(slots, to.active_tasks, to.standby_tasks, to.warmup_tasks);
@@ -118,6 +126,10 @@ StreamsGroup::Described StreamsGroup::describe() {
     out.process_id = profile.process_id;
     if (profile.endpoint) out.user_endpoint = {profile.endpoint->first, profile.endpoint->second};
     for (const auto& [key, value] : profile.tags) out.client_tags.push_back({key, value});
+    for (const auto& [task, offset] : member->task_offsets)
+      out.task_offsets.push_back({subtopologies_.at(task.source), task.partition, offset});
+    for (const auto& [task, offset] : member->task_end_offsets)
+      out.task_end_offsets.push_back({subtopologies_.at(task.source), task.partition, offset});
     list(member->progress.assigned, out.assignment);
     list(member->target, out.target_assignment);
   }

@@ -14,6 +14,7 @@ Profile updated(Profile profile, const RequestInfo& info, const StreamsGroup::Re
   update_client(profile, info, request);
   if (request.topology) profile.topology_epoch = request.topology->epoch;
   if (request.process_id) profile.process_id = *request.process_id;
+  if (request.member_epoch == kJoinEpoch) profile.endpoint.reset();
   if (request.user_endpoint)
     profile.endpoint.emplace(request.user_endpoint->host, request.user_endpoint->port);
   if (request.client_tags) {
@@ -23,29 +24,29 @@ Profile updated(Profile profile, const RequestInfo& info, const StreamsGroup::Re
   return profile;
 }
 
-// Kafka 4.3 has fields for these, and refuses them too.
-std::string_view unsupported_in(const StreamsGroup::Request& request) {
-  if (request.instance_id) return "static members";
-  if (request.task_offsets || request.task_end_offsets) return "offsets of tasks";
-  if (request.warmup_tasks && !request.warmup_tasks->empty()) return "warm-up tasks";
-  const auto has_regex = [](const auto& part) { return !part.source_topic_regex.empty(); };
-  if (request.topology && std::ranges::any_of(request.topology->subtopologies, has_regex))
-    return "patterns for source topics";
-  return {};
+// A static member comes back from another address, for example. That is no reason to move tasks.
+bool changes_assignment(const Profile& before, const Profile& after) {
+  const auto facts = [](const Profile& one) {
+    return std::tie(one.topology_epoch, one.rack_id, one.tags, one.process_id);
+  };
+  return !after.instance_id || facts(before) != facts(after);
 }
 
 }  // namespace
 
 Checked<void> StreamsGroup::check(const CoordinatorConfig&, int16_t, const Request& request) {
-  if (const std::string_view feature = unsupported_in(request); !feature.empty())
+  // Kafka has a field for these, and refuses them too.
+  const auto has_regex = [](const auto& part) { return !part.source_topic_regex.empty(); };
+  if (request.topology && std::ranges::any_of(request.topology->subtopologies, has_regex))
     return invalid_request(
-        fmt::format("Streams groups do not support {}; set group.protocol=classic.", feature));
+        "Streams groups do not support patterns for source topics; set group.protocol=classic.");
   TRIBUTARY_CHECKED(check_heartbeat(request, true));
   const bool joins = request.member_epoch == kJoinEpoch;
   const bool lists = request.active_tasks.has_value();
   if (request.standby_tasks.has_value() != lists || request.warmup_tasks.has_value() != lists)
     return invalid_request("A member must send all three lists of tasks, or none.");
-  if (joins && !(lists && request.active_tasks->empty() && request.standby_tasks->empty()))
+  if (joins && !(lists && request.active_tasks->empty() && request.standby_tasks->empty() &&
+                 request.warmup_tasks->empty()))
     return invalid_request("A member that joins must send empty lists of tasks.");
   if (request.topology.has_value() != joins)
     return invalid_request("A member must send its topology when it joins, and only then.");
@@ -55,15 +56,21 @@ Checked<void> StreamsGroup::check(const CoordinatorConfig&, int16_t, const Reque
 Checked<StreamsGroup::Response> StreamsGroup::heartbeat(const RequestInfo& info, const Request& request) {
   if (request.member_epoch < kJoinEpoch) return leave(request);
   const bool joins = request.member_epoch == kJoinEpoch;
+  if (!joins) TRIBUTARY_CHECKED(identify(request.member_id, request.instance_id));
   ModernMember* member = find(request.member_id);
-  if (member == nullptr && !joins) return tl::unexpected(identify(request.member_id, {}).error());
-  if (member == nullptr) TRIBUTARY_CHECKED(check_room(config_.max_streams_group_size));
+  ModernMember* earlier = joins ? find_static(request.instance_id) : nullptr;
+  if (member == nullptr && earlier == nullptr) TRIBUTARY_CHECKED(check_room(config_.max_streams_group_size));
   if (joins) TRIBUTARY_CHECKED(take_topology(*request.topology));
   follow_topics();
   TRIBUTARY_CHECKED(layout_);
   const Checked<Owned> owned = owned_in(request);
   TRIBUTARY_CHECKED(owned);
   if (!joins) TRIBUTARY_CHECKED(check_epoch(*member, request.member_epoch, *owned));
+  if (earlier != nullptr) {
+    const auto heir = succeed(*earlier, request.member_id, false);
+    TRIBUTARY_CHECKED(heir);
+    member = *heir;
+  }
 
   const int64_t now_ms = environment_.monotonic_ms();
   if (members().empty()) first_assignment_ms_ = now_ms + settings_.initial_delay_ms;
@@ -73,9 +80,13 @@ Checked<StreamsGroup::Response> StreamsGroup::heartbeat(const RequestInfo& info,
   } else if (joins || request.process_id || request.user_endpoint || request.client_tags ||
              changes_client(member->profile, info, request)) {
     Profile profile = updated(member->profile, info, request);
-    is_changed = profile != member->profile;
-    if (is_changed) set_profile(*member, std::move(profile));
+    if (profile != member->profile) {
+      is_changed = changes_assignment(member->profile, profile);
+      set_profile(*member, std::move(profile));
+    }
   }
+  if (request.task_offsets) member->task_offsets = offsets_in(*request.task_offsets);
+  if (request.task_end_offsets) member->task_end_offsets = offsets_in(*request.task_end_offsets);
   if (take_conditions() || is_changed) {
     raise_epoch();
     member->awaited_epoch = epoch_;
@@ -86,15 +97,13 @@ Checked<StreamsGroup::Response> StreamsGroup::heartbeat(const RequestInfo& info,
   renew_session(*member);
   note_shutdown(request);
   // A member that reports other tasks may have missed a response.
-  return response_for(*member, request,
+  return response_for(*member, info, request,
                       joins || reassigned || (*owned && **owned != member->progress.assigned));
 }
 
 Checked<StreamsGroup::Response> StreamsGroup::leave(const Request& request) {
   if (!members().empty()) note_shutdown(request);  // even if the member has been removed
-  const auto found = identify(request.member_id, {});
-  TRIBUTARY_CHECKED(found);
-  remove({&*found, 1});
+  TRIBUTARY_CHECKED(let_go(request.member_id, request.instance_id, request.member_epoch));
   return Response{{.member_id = request.member_id, .member_epoch = request.member_epoch}};
 }
 
@@ -122,17 +131,31 @@ Checked<void> StreamsGroup::take_topology(const Request::Topology& offered) {
 
 Checked<ModernGroup::Owned> StreamsGroup::owned_in(const Request& request) const {
   if (!request.active_tasks) return Owned();
-  for (const auto* lists : {&*request.active_tasks, &*request.standby_tasks}) {
+  for (const auto* lists : {&*request.active_tasks, &*request.standby_tasks, &*request.warmup_tasks}) {
     for (const auto& list : *lists) {
-      const auto tasks = layout_->tasks.find(list.subtopology_id);
       for (const int32_t task : list.partitions) {
-        if (has_tasks() && (tasks == layout_->tasks.end() || task < 0 || task >= tasks->second))
+        if (has_tasks() && !has_task(list.subtopology_id, task))
           return invalid_request(fmt::format("The topology has no task {}_{}.", list.subtopology_id, task));
       }
     }
   }
   return tasks_in(*request.active_tasks, *request.standby_tasks, *request.warmup_tasks, 0,
                   [this](const auto& list) { return find_source(list.subtopology_id); });
+}
+
+bool StreamsGroup::has_task(std::string_view subtopology, int32_t task) const {
+  const auto tasks = layout_->tasks.find(subtopology);
+  return tasks != layout_->tasks.end() && task >= 0 && task < tasks->second;
+}
+
+// A member may still have the state of tasks that no longer exist.
+std::map<Slot, int64_t> StreamsGroup::offsets_in(const std::vector<Request::TaskOffset>& reported) const {
+  std::map<Slot, int64_t> offsets;
+  for (const auto& one : reported) {
+    if (has_task(one.subtopology_id, one.partition))
+      offsets[{find_source(one.subtopology_id), one.partition}] = one.offset;
+  }
+  return offsets;
 }
 
 void StreamsGroup::follow_topics() {

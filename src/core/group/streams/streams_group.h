@@ -45,13 +45,16 @@ class StreamsGroup final : public ModernGroup {
   Checked<Response> leave(const Request& request);
   Checked<void> take_topology(const Request::Topology& offered);
   Checked<Owned> owned_in(const Request& request) const;
+  bool has_task(std::string_view subtopology, int32_t task) const;
+  std::map<Slot, int64_t> offsets_in(const std::vector<Request::TaskOffset>& reported) const;
   void follow_topics();
   bool take_conditions();
   void note_shutdown(const Request& request);
   void change_endpoints() { endpoints_epoch_ = endpoints_epoch_ % INT32_MAX + 1; }
 
   // streams_answers.cc
-  Response response_for(const ModernMember& member, const Request& request, bool with_tasks) const;
+  Response response_for(const ModernMember& member, const RequestInfo& info, const Request& request,
+                        bool with_tasks) const;
   std::vector<Response::EndpointToPartitions> endpoints() const;
   std::vector<Response::TopicPartition> partitions_of(const Slots& slots, Role role) const;
 

@@ -18,6 +18,7 @@ enum class StreamsStatus : int8_t {
   kMissingInternalTopics = StreamsHeartbeat::kMissingInternalTopics,
   kShutdownApplication = 4,
   kAssignmentDelayed = 5,
+  kMissingClientTags = 6,  // from version 1 on
 };
 
 // Its views point into `bytes`.
