@@ -72,6 +72,7 @@ export type LagPlace = { offset: Int; since: number; } & PartitionId;
 export type LagReason = { kind: "unknown" | "caught_up" | "keeps_up" | "catching_up" | "steady" | "slow" | "no_members" | "rebalancing" | "unread" | "no_commits" | "stuck" | "held" | "lost"; text: string; place: LagPlace | null; transactional_id: string | null; };
 export type TopicConsumer = { group: string; state: string; lag: number | null; lag_seconds: number | null; reason: LagReason; };
 export type TopicProducer = { client_id: string; principal: string; host: string; records_in: number; bytes_in: number; idle_ms: number; };
+export type ClientMetric = { client_id: string; client_instance_id: string; software: string; name: string; labels: string; value: number; age_ms: number; };
 export type TopicClients = { groups: TopicConsumer[]; producers: TopicProducer[]; metrics: ClientMetric[]; };
 export type GroupRow = { group: string; coordinator: number; state: string; type: string; protocol_type: string; reason: LagReason | null; activity: Lag | null; };
 export type Assignment = { topic: string; partitions: number[]; };
