@@ -6,6 +6,9 @@
 // and is counted apart. When that first record arrived follows from the ends that its partition had in
 // earlier rounds, because producers may give records any timestamp. Only for records that are older than this
 // history does the timestamp count.
+//
+// A share group's start offset stands for the commit. Records behind it that the group has finished are no
+// lag.
 #pragma once
 #include <map>
 #include <optional>
@@ -71,7 +74,7 @@ class PartitionLag {
     Offset next = -1;            // of the first record that it has not read, if there is one
   };
   // Returns null if the lag is unknown: the leader has not answered, or the offset is beyond the end.
-  std::optional<Lag> lag_of(Offset committed, TimestampMs now);
+  std::optional<Lag> lag_of(Offset committed, TimestampMs now, int64_t finished = 0);
 
  private:
   struct Position {

@@ -2,6 +2,7 @@
 
 #include "tributary/wire/records/consumer_group.h"
 #include "tributary/wire/records/consumer_protocol.h"
+#include "tributary/wire/records/share_group.h"
 #include "tributary/wire/records/streams_group.h"
 
 namespace tributary::broker {
@@ -45,15 +46,18 @@ void add_classic_assignments(const group::StoredMetadata& metadata, AssignedList
   }
 }
 
-void add_consumer_assignments(const group::StoredRecords& records, const control::Image& image,
-                              AssignedList& all) {
-  for (const auto& member :
-       stored_values<wire::consumer_group::ConsumerGroupCurrentMemberAssignmentValue>(records)) {
-    for (const auto& one : member.assigned_partitions) {
-      if (const control::TopicPtr topic = image.find_topic(one.topic_id))
-        add_assigned(topic->name, one.partitions, all);
-    }
+void add_by_topic_id(const auto& topics, const control::Image& image, AssignedList& all) {
+  for (const auto& one : topics) {
+    if (const control::TopicPtr topic = image.find_topic(one.topic_id))
+      add_assigned(topic->name, one.partitions, all);
   }
+}
+
+template <typename Value>
+void add_current_assignments(const group::StoredRecords& records, const control::Image& image,
+                             AssignedList& all) {
+  for (const Value& member : stored_values<Value>(records))
+    add_by_topic_id(member.assigned_partitions, image, all);
 }
 
 // A task reads its partition of each topic that its subtopology reads.
@@ -80,8 +84,20 @@ std::vector<group::TopicPartition> assigned_partitions(const group::StoredGroup&
                                                        const control::Image& image) {
   AssignedList all;
   if (group.metadata) add_classic_assignments(*group.metadata, all);
-  add_consumer_assignments(group.modern, image, all);
+  add_current_assignments<wire::consumer_group::ConsumerGroupCurrentMemberAssignmentValue>(group.modern,
+                                                                                           image, all);
+  add_current_assignments<wire::share_group::ShareGroupCurrentMemberAssignmentValue>(group.modern, image,
+                                                                                     all);
   add_streams_assignments(group.modern, all);
+  return all;
+}
+
+std::vector<group::TopicPartition> share_partitions(const group::StoredGroup& group,
+                                                    const control::Image& image) {
+  AssignedList all;
+  for (const auto& states :
+       stored_values<wire::share_group::ShareGroupStatePartitionMetadataValue>(group.modern))
+    add_by_topic_id(states.initialized_topics, image, all);
   return all;
 }
 

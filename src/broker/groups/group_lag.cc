@@ -105,7 +105,7 @@ void GroupLag::publish() {
         report.watches.try_emplace(row.group, is_known ? &before->watches.at(row.group) : nullptr, now_)
             .first->second;
     for (const auto& one : all) {
-      const auto lag = partitions_.at({topic, one.partition}).lag_of(one.offset, now_);
+      const auto lag = partitions_.at({topic, one.partition}).lag_of(one.offset, now_, one.finished);
       row.sum.add(lag);
       watch.add(row.topic, one, lag);
     }

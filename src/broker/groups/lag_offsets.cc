@@ -5,6 +5,7 @@
 #include "groups/assigned_partitions.h"
 #include "groups/shard_groups.h"
 #include "partitions/partition_manager.h"
+#include "share_state/shard_share_states.h"
 #include "tributary/base/json.h"
 #include "tributary/base/mutex.h"
 #include "tributary/link/partition_lag.h"
@@ -26,9 +27,17 @@ std::map<group::TopicPartition, LagOffsets::Committed> committed_or_assigned(con
     if (committed.offset >= 0)
       offsets.insert(offsets.end(), {name, {name.partition, committed.offset, !assigned.empty()}});
   }
+  for (const group::TopicPartition& name : share_partitions(group, image))
+    offsets.insert({name,
+                    {.partition = name.partition,
+                     .offset = LagOffsets::kUnknown,
+                     .is_unread = !assigned.empty(),
+                     .is_share = true}});
   for (group::TopicPartition& name : assigned) {
     const LagOffsets::Committed none{name.partition, link::PartitionLag::kNoCommit};
-    offsets.try_emplace(std::move(name), none).first->second.is_unread = false;
+    LagOffsets::Committed& offset = offsets.try_emplace(std::move(name), none).first->second;
+    offset.is_unread = false;
+    offset.is_assigned = true;
   }
   return offsets;
 }
@@ -85,15 +94,53 @@ class LagOffsetsCollector {
   LagOffsets all_ GUARDED_BY(mutex_);
 };
 
-void ask_for_offsets(GroupHost& host, size_t limit, const std::shared_ptr<LagOffsetsCollector>& collector) {
+// The offsets of one coordinator's groups. They go to the collector when the last start offset has come.
+class LagOffsetsPart : public std::enable_shared_from_this<LagOffsetsPart> {
+ public:
+  explicit LagOffsetsPart(std::shared_ptr<LagOffsetsCollector> collector)
+      : collector_(std::move(collector)) {}
+  ~LagOffsetsPart() {
+    for (auto& [names, all] : found.by_group_and_topic)
+      std::erase_if(all, [](const auto& one) {
+        return one.offset == link::PartitionLag::kNoCommit && !one.is_assigned;
+      });
+    collector_->add(std::move(found));
+  }
+
+  void ask_for_starts(Shard& shard) {
+    for (auto& [names, all] : found.by_group_and_topic) {
+      for (LagOffsets::Committed& one : all) {
+        if (!one.is_share) continue;
+        const share::Key key{names.first, collector_->image->find_topic(names.second)->id, one.partition};
+        shard.share_states().send({share::Verb::kSummarize, key},
+                                  [self = shared_from_this(), &one](const share::Outcome& outcome) {
+                                    if (outcome.error == wire::ErrorCode::kNone) take(outcome.state, one);
+                                  });
+      }
+    }
+  }
+
+  LagOffsets found;
+
+ private:
+  static void take(const share::State& state, LagOffsets::Committed& offset) {
+    offset.offset = state.start < 0 ? link::PartitionLag::kNoCommit : state.start;
+    offset.finished = state.start < 0 ? 0 : std::max(state.finished, 0);
+  }
+
+  const std::shared_ptr<LagOffsetsCollector> collector_;
+};
+
+void ask_for_offsets(Shard& shard, GroupHost& host, size_t limit,
+                     const std::shared_ptr<LagOffsetsCollector>& collector) {
   if (host.coordinator() == nullptr) return collector->add({{}, 1});
-  host.feed().ask([collector, limit,
+  host.feed().ask([&shard, collector, limit,
                    index = host.partition()](const Result<coordinator::View*>& view) -> ViewAnswer {
-    LagOffsets part;
-    if (!view || !read_offsets_of(static_cast<group::View&>(**view), *collector->image, index, limit, part))
-      part.incomplete = 1;
-    collector->add(std::move(part));
-    return [] {};
+    const auto part = std::make_shared<LagOffsetsPart>(collector);
+    if (!view ||
+        !read_offsets_of(static_cast<group::View&>(**view), *collector->image, index, limit, part->found))
+      part->found.incomplete = 1;
+    return [&shard, part] { part->ask_for_starts(shard); };
   });
 }
 
@@ -103,7 +150,7 @@ void read_lag_offsets(GroupService& service, size_t limit, std::function<void(La
   const auto collector = std::make_shared<LagOffsetsCollector>(service, std::move(done));
   for (auto& shard : service.node.shards) {
     shard->post([&shard = *shard, limit, collector] {
-      shard.groups().for_each([&](GroupHost& host) { ask_for_offsets(host, limit, collector); });
+      shard.groups().for_each([&](GroupHost& host) { ask_for_offsets(shard, host, limit, collector); });
     });
   }
 }

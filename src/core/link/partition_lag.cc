@@ -129,17 +129,18 @@ void PartitionLag::take(const Read& read, const wire::FetchResponse::PartitionDa
   position.waits = answer.error_code != wire::ErrorCode::kNone || position.next >= answer.last_stable_offset;
 }
 
-std::optional<PartitionLag::Lag> PartitionLag::lag_of(Offset committed, TimestampMs now) {
+std::optional<PartitionLag::Lag> PartitionLag::lag_of(Offset committed, TimestampMs now, int64_t finished) {
   if (!bounds_ || committed > bounds_->end) return std::nullopt;
   Position& position = positions_.at(committed);
-  const int64_t records = bounds_->end - position.next;
-  const bool may_be_marker = position.may_be_marker && position.deleted == 1;
-  if (records == 0) return Lag{0, 0, position.deleted, may_be_marker};
+  // It is not known which records are finished. They may be the deleted ones, or the markers.
+  const int64_t records = bounds_->end - std::max(position.next, committed + finished);
+  const int64_t deleted = std::max<int64_t>(position.deleted - finished, 0);
+  const bool may_be_marker = position.may_be_marker && deleted == 1;
+  if (records <= 0) return Lag{0, 0, deleted, may_be_marker};
   if (!position.arrival)
     position.arrival = history_.arrival_of(position.next);  // before the history gets thin
   const int64_t ms = now - position.arrival.value_or(history_.beginning());
-  return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt, position.deleted, may_be_marker,
-             position.next};
+  return Lag{records, ms > 0 ? std::optional(ms) : std::nullopt, deleted, may_be_marker, position.next};
 }
 
 void LagSum::add(const std::optional<PartitionLag::Lag>& lag) {
