@@ -730,6 +730,7 @@ paths:
       operationId: deleteOffsets
       tags: [groups]
       summary: Delete the offsets of topics that no member reads
+      description: A share group must have no members, and takes only whole topics.
       requestBody:
         content:
           application/json:
@@ -763,9 +764,33 @@ paths:
                 to: {type: string, description: '`start`, `end` or `@TIME`.'}
                 to_offset: {$ref: '#/components/schemas/Int64'}
                 shift_by: {type: string, description: Such as `-10`.}
+                share: {type: boolean, description: A group that does not exist becomes a share group.}
                 topics: {type: array, items: {type: string}, description: 'Each is `TOPIC` or `TOPIC:0,1`.'}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MovedOffset'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/groups/{group}/settings:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getGroupSettings
+      tags: [groups]
+      summary: The settings of a group, which need not exist yet
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DescribedSetting'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+    patch:
+      operationId: changeGroupSettings
+      tags: [groups]
+      summary: Set or unset settings, but not both at once
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/SettingsChange'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/SettingsOutcome'}}}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/transactions:
@@ -2204,7 +2229,7 @@ components:
       type: object
       required: [committed_offset, start_offset, end_offset, lag, deleted_unread, member_id, error]
       properties:
-        committed_offset: {type: [integer, 'null'], format: int64}
+        committed_offset: {type: [integer, 'null'], format: int64, description: 'Of a share group, its start offset.'}
         start_offset: {type: [integer, 'null'], format: int64}
         deleted_unread: {type: [integer, 'null'], format: int64, description: Offsets that were deleted before the group has read them.}
         end_offset: {type: [integer, 'null'], format: int64}

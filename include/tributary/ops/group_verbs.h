@@ -29,9 +29,10 @@ struct GroupPartition {
   PartitionId id;
   std::optional<Offset> committed, start, end;
   wire::ErrorCode error{};       // says why the lag is unknown
-  std::optional<size_t> member;  // its index in the group's members
+  std::optional<size_t> member;  // its index in the group's members; in a share group, of one of several
   // As link/partition_lag.h defines them. Empty: unknown.
   std::optional<int64_t> lag, deleted_unread;
+  std::optional<int64_t> unfinished = {};  // see Committed
 };
 struct DescribedGroup {
   GroupInfo group;
@@ -80,6 +81,7 @@ struct GroupSeekOptions {
   std::string shift_by;  // N or -N, relative to the committed offsets
   bool to_earliest = false, to_latest = false;
   std::string to_datetime;
+  bool share = false;               // a group that does not exist becomes a share group
   std::vector<std::string> topics;  // topic or topic:0,1
   bool dry_run = false;
 };

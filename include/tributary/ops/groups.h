@@ -11,6 +11,10 @@
 
 namespace tributary::ops {
 
+// A share group commits nothing. Its start offsets have APIs of their own, and stand for commits here.
+enum class OffsetKind : uint8_t { kCommitted, kShareStart };
+OffsetKind offset_kind_of(std::string_view group_type);
+
 struct GroupMember {
   std::string id;
   std::optional<std::string> instance_id;
@@ -29,7 +33,7 @@ struct GroupInfo {
   std::string message;  // explains the error
   int32_t coordinator = -1;
   std::string state;
-  std::string type;      // classic, consumer or streams
+  std::string type;      // classic, consumer, share or streams
   std::string assignor;  // the protocol of a classic group
   std::vector<GroupMember> members;
   std::optional<int32_t> epoch = {};
@@ -37,17 +41,20 @@ struct GroupInfo {
 
 // A group that does not exist has the error GROUP_ID_NOT_FOUND.
 Result<GroupInfo> describe_group(Cluster& cluster, const std::string& group);
+Result<OffsetKind> find_offset_kind(Cluster& cluster, const std::string& group);
 
 struct Committed {
   Offset offset = -1;
   std::string metadata;
+  std::optional<int64_t> unfinished = {};  // offsets from there on, if a share group's coordinator tells them
 };
 using CommittedOffsets = std::map<PartitionId, Committed>;
-Result<CommittedOffsets> committed_offsets(Cluster& cluster, const std::string& group);
+Result<CommittedOffsets> committed_offsets(Cluster& cluster, const std::string& group, OffsetKind kind);
 
-// Commits for a group without members. Returns the outcome for each partition.
-Result<std::map<PartitionId, wire::ErrorCode>> commit_offsets(Cluster& cluster, const std::string& group,
-                                                              const std::map<PartitionId, Offset>& offsets);
+// Commits for a group without members. A share group forgets what it has finished behind these offsets.
+using PartitionErrors = std::map<PartitionId, wire::ErrorCode>;
+Result<PartitionErrors> commit_offsets(Cluster& cluster, const std::string& group, OffsetKind kind,
+                                       const std::map<PartitionId, Offset>& offsets);
 
 struct GroupLagTotal {
   std::optional<int64_t> lag, deleted_unread;  // empty: unknown

@@ -27,7 +27,8 @@ Reply get_lag(Call& call) {
 Reply post_seek(Call& call) {
   ops::GroupSeekOptions options;
   call.named(options.group).take("to", options.to).take("to_offset", options.to_offset);
-  call.take("shift_by", options.shift_by).take("topics", options.topics).dry_run(options.dry_run);
+  call.take("shift_by", options.shift_by).take("topics", options.topics);
+  call.take("share", options.share).dry_run(options.dry_run);
   if (!options.to.empty() + (options.to_offset >= 0) + !options.shift_by.empty() != 1)
     call.blame("give one of to, to_offset (0 or more) and shift_by");
   return call.run(ops::group_seek, options);

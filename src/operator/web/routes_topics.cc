@@ -1,6 +1,7 @@
 #include "routes.h"
 #include "tributary/base/text.h"
 #include "tributary/config/setting.h"
+#include "tributary/control/group_settings.h"
 #include "tributary/ops/config_verbs.h"
 #include "tributary/ops/topic_clients.h"
 #include "tributary/ops/topic_verbs.h"
@@ -85,14 +86,22 @@ void add_help(Json& setting, const Known* known) {
   setting["is_list"] = known->type == config::ValueType::kList;
 }
 
+const config::Setting* find_setting_of_group(const std::string& name) {
+  const auto own = std::ranges::find(control::group_only_settings(), name, &config::Setting::name);
+  return own != control::group_only_settings().end() ? &*own : config::find_setting("group." + name);
+}
+
 Reply settings_of(Call& call, const ops::ConfigTarget& target) {
   call.command.add_flag("--all");
   const ops::ConfigListOptions options{target, {}, true};
   TRIBUTARY_ASSIGN(Json resource, only_item(call, call.run(ops::config_list, options)));
   for (Json& setting : resource["configs"]) {
     const std::string name = setting["name"];
-    target.topics.empty() ? add_help(setting, config::find_setting(name))
-                          : add_help(setting, config::find_topic_setting(name));
+    if (!target.topics.empty()) {
+      add_help(setting, config::find_topic_setting(name));
+    } else {
+      add_help(setting, target.groups.empty() ? config::find_setting(name) : find_setting_of_group(name));
+    }
   }
   return std::move(resource["configs"]);
 }
@@ -141,14 +150,33 @@ void describe_assignments(Call& call, std::vector<std::string> items) {
   }
 }
 
+Reply change_settings(Call& call, const ops::ConfigTarget& target, const std::vector<std::string>& set,
+                      const std::vector<std::string>& unset) {
+  if (set.empty() == unset.empty()) call.blame("give either set or unset");
+  ops::ConfigChangeOptions options{target, set.empty() ? unset : set};
+  if (set.empty()) call.command.set_verb("config unset");
+  return call.dry_run(options.dry_run).run(set.empty() ? ops::config_unset : ops::config_set, options);
+}
+
 Reply patch_broker_settings(Call& call) {
   std::vector<std::string> set, unset;
   call.assignments("set", set, kNotInCommand).take("unset", unset, kArgument);
   describe_assignments(call, set);
-  if (set.empty() == unset.empty()) call.blame("give either set or unset");
-  ops::ConfigChangeOptions options{broker_target(call), set.empty() ? unset : set};
-  if (set.empty()) call.command.set_verb("config unset");
-  return call.dry_run(options.dry_run).run(set.empty() ? ops::config_unset : ops::config_set, options);
+  return change_settings(call, broker_target(call), set, unset);
+}
+
+ops::ConfigTarget group_target(Call& call) {
+  ops::ConfigTarget target;
+  call.named(target.groups, "--group");
+  return target;
+}
+
+Reply get_group_settings(Call& call) { return settings_of(call, group_target(call)); }
+
+Reply patch_group_settings(Call& call) {
+  std::vector<std::string> set, unset;
+  call.assignments("set", set, kArgument).take("unset", unset, kArgument);
+  return change_settings(call, group_target(call), set, unset);
 }
 
 constexpr Route kTopicRoutes[] = {
@@ -164,6 +192,8 @@ constexpr Route kTopicRoutes[] = {
     {"PATCH", "/v1/topics/*/settings", "topic alter-config", patch_topic_settings},
     {"GET", "/v1/brokers/*/settings", "config list", get_broker_settings},
     {"PATCH", "/v1/brokers/*/settings", "config set", patch_broker_settings},
+    {"GET", "/v1/groups/*/settings", "config list", get_group_settings},
+    {"PATCH", "/v1/groups/*/settings", "config set", patch_group_settings},
 };
 
 }  // namespace

@@ -49,7 +49,7 @@ void add_group_queries(CLI::App& group, Session& session) {
                   "List only groups in these states, such as stable,empty")
       ->type_name("LIST");
   list.add_option("--types,--type", listing.types,
-                  "List only groups of these types: classic, consumer, streams")
+                  "List only groups of these types: classic, consumer, share, streams")
       ->type_name("LIST");
   list.add_flag("--lag", listing.lag, "Also measure the lag of each group, and say why it is behind");
 
@@ -67,7 +67,7 @@ void add_deletes(CLI::App& group, Session& session) {
   add_names(command, options.groups);
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would be lost");
 
-  CLI::App& offsets = *group.add_subcommand("offset-delete", "Delete committed offsets of a group");
+  CLI::App& offsets = *group.add_subcommand("offset-delete", "Delete offsets of a group");
   auto& which = bind(offsets, session, run_group_offset_delete);
   offsets.add_option("group,--group", which.group, "The group")->type_name("GROUP")->required();
   add_list(offsets, "-t,--topic,--topics", which.topics, "TOPIC", "TOPIC for all partitions, or TOPIC:0,1")
@@ -76,9 +76,8 @@ void add_deletes(CLI::App& group, Session& session) {
 }
 
 void add_seek(CLI::App& group, Session& session) {
-  CLI::App& command =
-      *group.add_subcommand("seek", "Change the committed offsets of a group that has no members")
-           ->alias("reset-offsets");
+  CLI::App& command = *group.add_subcommand("seek", "Change the offsets of a group that has no members")
+                           ->alias("reset-offsets");
   auto& options = bind(command, session, run_group_seek);
   command.add_option("group,--group", options.group, "The group")->type_name("GROUP")->required();
   CLI::App& target = *command.add_option_group("target", "New position");
@@ -102,6 +101,7 @@ void add_seek(CLI::App& group, Session& session) {
   target.require_option(1);
   add_list(command, "-t,--topics,--topic", options.topics, "TOPIC",
            "Change only TOPIC or TOPIC:0,1; default: all topics with offsets");
+  command.add_flag("--share", options.share, "If the group does not exist, create it as a share group");
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would change");
 }
 
@@ -122,7 +122,7 @@ void add_restore(CLI::App& group, Session& session) {
 }  // namespace
 
 void add_group_commands(CLI::App& program, Session& session) {
-  CLI::App& group = *program.add_subcommand("group", "Manage consumer groups");
+  CLI::App& group = *program.add_subcommand("group", "Manage consumer groups and share groups");
   group.require_subcommand(1);
   add_group_queries(group, session);
   add_deletes(group, session);

@@ -47,7 +47,23 @@ void print_group_members(Output& out, const DescribedGroup& d) {
   out.print(table);
 }
 
+// Several members share a partition.
+void print_start_offsets(Output& out, const DescribedGroup& d) {
+  std::map<PartitionId, size_t> members;
+  for (const GroupMember& member : d.group.members) {
+    for (const TopicPartitions& topic : member.assignment)
+      for (const int32_t partition : topic.partitions) ++members[{topic.topic, partition}];
+  }
+  Table table({"TOPIC", "PARTITION", "START-OFFSET", "END-OFFSET", "LAG", "MEMBERS"});
+  for (const GroupPartition& row : d.partitions) {
+    table.add({row.id.first, std::to_string(row.id.second), cell_of(row.committed), cell_of(row.end),
+               lag_cell(row.lag), std::to_string(members[row.id])});
+  }
+  print_rows(out, table);
+}
+
 void print_group_offsets(Output& out, const DescribedGroup& d) {
+  if (offset_kind_of(d.group.type) == OffsetKind::kShareStart) return print_start_offsets(out, d);
   Table table(
       {"TOPIC", "PARTITION", "CURRENT-OFFSET", "END-OFFSET", "LAG", "MEMBER-ID", "CLIENT-ID", "HOST"});
   const GroupMember nobody{};

@@ -8,7 +8,7 @@ namespace {
 void add_target(CLI::App& command, ConfigTarget& target) {
   CLI::App& group = *command.add_option_group("resource", "Topics, groups and brokers");
   add_list(group, "--topic", target.topics, "TOPIC", "A topic");
-  add_list(group, "--group", target.groups, "GROUP", "A consumer group or streams group");
+  add_list(group, "--group", target.groups, "GROUP", "A consumer, share or streams group");
   group.add_option("--broker", target.brokers, "A single broker")->type_name("ID")->allow_extra_args(false);
   group.add_flag("--broker-defaults,--cluster", target.defaults, "Cluster-wide dynamic defaults of brokers");
   const char* hidden = "";

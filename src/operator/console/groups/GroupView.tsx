@@ -4,6 +4,7 @@ import { Group, GroupOffset, Lag, LagPoint, Member } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { LineChart, Series } from "../charts/LineChart";
+import { SettingsPanel } from "../settings/SettingsPanel";
 import { compact, integer, largest, plural, seconds, UNKNOWN } from "../text/format";
 import { Text } from "../text/Text";
 import { openDialog } from "../ui/Dialog";
@@ -22,13 +23,33 @@ const RECORDS: Series<LagPoint>[] = [{ label: "Now", color: "accent", valueOf: (
 const SECONDS: Series<LagPoint>[] = [{ label: "Now", color: "violet", valueOf: ({ lag_seconds }) => lag_seconds }];
 const NO_SAMPLES = "The chart begins when the group has partitions, and their lag is known.";
 
-function offsetColumns({ members, offsets }: Group): Column<GroupOffset>[] {
-  const most = largest(offsets, ({ lag }) => lag) ?? 0;
-  const clients = new Map(members.map(({ member_id, client_id }) => [member_id, client_id]));
+const isShareGroup = (group?: Group) => group?.type === "share";
+
+/** In a share group, several members read a partition. */
+function readersColumn(group: Group): Column<GroupOffset> {
+  if (!isShareGroup(group)) {
+    const clients = new Map(group.members.map(({ member_id, client_id }) => [member_id, client_id]));
+    return { title: "Client", look: "minor", cell: ({ member_id }) => clients.get(member_id ?? "") ?? UNKNOWN };
+  }
+  const assigned = group.members.flatMap(({ assignment }) => assignment);
+  return {
+    title: "Members",
+    look: "number minor",
+    cell: ({ topic, partition }) =>
+      assigned.filter((one) => one.topic === topic && one.partitions.includes(partition)).length,
+  };
+}
+
+function offsetColumns(group: Group): Column<GroupOffset>[] {
+  const most = largest(group.offsets, ({ lag }) => lag) ?? 0;
   return [
     { title: "Topic", sort: "topic", by: ({ topic }) => topic, cell: ({ topic }) => <TopicLink topic={topic} /> },
     { title: "Partition", look: "number", cell: ({ partition }) => partition },
-    { title: "Committed", look: "number minor", cell: ({ committed_offset }) => integer(committed_offset) },
+    {
+      title: isShareGroup(group) ? "Start offset" : "Committed",
+      look: "number minor",
+      cell: ({ committed_offset }) => integer(committed_offset),
+    },
     { title: "End", look: "number minor", cell: ({ end_offset }) => integer(end_offset) },
     {
       title: "Lag",
@@ -44,7 +65,7 @@ function offsetColumns({ members, offsets }: Group): Column<GroupOffset>[] {
           </div>
         ),
     },
-    { title: "Client", look: "minor", cell: ({ member_id }) => clients.get(member_id ?? "") ?? UNKNOWN },
+    readersColumn(group),
   ];
 }
 
@@ -79,7 +100,13 @@ function Tables({ described, tab }: { described: Resource<Group>; tab: string })
       lead={<SearchBox label={isMembers ? "Search members" : "Search topics"} listing={listing} />}
       tools={
         !isMembers &&
-        name && <ChangeButton onClick={() => openDialog(<DeleteOffsets group={name} />)}>Delete offsets</ChangeButton>
+        name && (
+          <ChangeButton
+            onClick={() => openDialog(<DeleteOffsets group={name} isShare={isShareGroup(described.data)} />)}
+          >
+            Delete offsets
+          </ChangeButton>
+        )
       }
     >
       {(group) =>
@@ -99,7 +126,9 @@ function Tables({ described, tab }: { described: Resource<Group>; tab: string })
             rows={group.offsets}
             columns={offsetColumns(group)}
             textOf={({ topic }) => topic}
-            empty={<p className="nothing">The group has committed no offsets.</p>}
+            empty={
+              <p className="nothing">The group has {isShareGroup(group) ? "no start" : "committed no"} offsets.</p>
+            }
           />
         )
       }
@@ -145,7 +174,7 @@ export function GroupView({ group, tab = "offsets" }: { group: string; tab?: str
         <Notice
           tone="bad"
           title={`${integer(data?.total_deleted_unread)} offsets were deleted before this group has read them`}
-          text="They are no part of its lag. Its consumers go on as their auto.offset.reset says."
+          text={`They are no part of its lag. Its consumers go on ${isShareGroup(data) ? "with the oldest record" : "as their auto.offset.reset says"}.`}
         />
       )}
       {data && data.reason.kind !== "caught_up" && data.reason.kind !== "lost" && <ReasonNotice reason={data.reason} />}
@@ -173,8 +202,12 @@ export function GroupView({ group, tab = "offsets" }: { group: string; tab?: str
           )}
         </Panel>
       </div>
-      <Tabs base={["groups", group]} tabs={["offsets", "members"]} current={tab} />
-      <Tables described={described} tab={tab} />
+      <Tabs base={["groups", group]} tabs={["offsets", "members", "settings"]} current={tab} />
+      {tab === "settings" ? (
+        <SettingsPanel path={pathOf("groups", group, "/settings")} owner={group} ownSource="DYNAMIC_GROUP_CONFIG" />
+      ) : (
+        <Tables described={described} tab={tab} />
+      )}
     </View>
   );
 }

@@ -65,9 +65,7 @@ export function GroupsView() {
   return (
     <View
       title="Groups"
-      summary={
-        groups.data ? plural(groups.data.total, listing.q || state ? "matching group" : "consumer group") : "\u00a0"
-      }
+      summary={groups.data ? plural(groups.data.total, listing.q || state ? "matching group" : "group") : "\u00a0"}
     >
       <Panel title="Groups" of={groups} lead={lead}>
         {(page) => (

@@ -55,19 +55,24 @@ export function ResetOffsets({ group }: { group: string }) {
   );
 }
 
-export function DeleteOffsets({ group }: { group: string }) {
+export function DeleteOffsets({ group, isShare }: { group: string; isShare: boolean }) {
   const [text, setText] = useState("");
   const topics = text.split(/\s+/).filter(Boolean);
   return (
     <ChangeDialog
       title={`Delete offsets of ${group}`}
       verb="Delete offsets"
-      about="This ends the lag in topics that the group no longer reads."
+      about={`This ends the lag in topics that the group no longer reads.${isShare ? " A share group must have no members." : ""}`}
       call={
         topics.length > 0 ? { method: "DELETE", path: pathOf("groups", group, "/offsets"), body: { topics } } : null
       }
     >
-      <TextField label="Topics" hint={TOPICS_HINT} value={text} onChange={setText} />
+      <TextField
+        label="Topics"
+        hint={isShare ? "With blanks between them." : TOPICS_HINT}
+        value={text}
+        onChange={setText}
+      />
     </ChangeDialog>
   );
 }
@@ -77,7 +82,7 @@ export function DeleteGroup({ group }: { group: string }) {
     <ChangeDialog
       title={`Delete ${group}`}
       verb="Delete group"
-      about="Its committed offsets are lost."
+      about="Its offsets are lost."
       confirm={group}
       call={{ method: "DELETE", path: pathOf("groups", group) }}
       onDone={() => navigate(href(["groups"]))}

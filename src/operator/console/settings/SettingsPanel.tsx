@@ -16,12 +16,13 @@ import { Column } from "../ui/Table";
 interface Target {
   path: string;
   owner: string;
-  /** The source of the values that were set for this very topic or broker. */
+  /** The source of the values that were set for this very topic, group or broker. */
   ownSource: string;
 }
 
 const SOURCES: Record<string, string> = {
   DYNAMIC_TOPIC_CONFIG: "This topic",
+  DYNAMIC_GROUP_CONFIG: "This group",
   DYNAMIC_BROKER_CONFIG: "This broker",
   DYNAMIC_DEFAULT_BROKER_CONFIG: "All brokers",
   STATIC_BROKER_CONFIG: "Broker's file",

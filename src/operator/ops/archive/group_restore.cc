@@ -95,7 +95,7 @@ class GroupRestorer {
     const auto is_here = [&](const auto& one) { return topics_.contains(one.first.first); };
     CommittedOffsets committed;
     if (std::ranges::any_of(archived, is_here)) {
-      TRIBUTARY_ASSIGN(committed, committed_offsets(session_.cluster(), group));
+      TRIBUTARY_ASSIGN(committed, committed_offsets(session_.cluster(), group, OffsetKind::kCommitted));
     }
     Positions missing;
     for (const auto& [id, commits] : archived) {
@@ -188,7 +188,8 @@ class GroupRestorer {
   }
 
   Status commit(const std::string& group, const Positions& offsets) {
-    TRIBUTARY_ASSIGN(const auto codes, commit_offsets(session_.cluster(), group, offsets));
+    TRIBUTARY_ASSIGN(const auto codes,
+                     commit_offsets(session_.cluster(), group, OffsetKind::kCommitted, offsets));
     for (const auto& [id, offset] : offsets) {
       const wire::ErrorCode code = codes.at(id);
       const std::string advice =

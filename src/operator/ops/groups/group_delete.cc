@@ -9,6 +9,7 @@
 #include "tributary/ops/groups.h"
 #include "tributary/ops/spans.h"
 #include "tributary/wire/messages/delete_groups.h"
+#include "tributary/wire/messages/delete_share_group_offsets.h"
 #include "tributary/wire/messages/offset_delete.h"
 
 namespace tributary::ops {
@@ -49,8 +50,12 @@ Result<wire::ErrorCode> delete_group(Cluster& cluster, const std::string& name) 
   return code_of(*answer);
 }
 
-// What happens then depends on auto.offset.reset of the consumers.
-std::string restart_text(Cluster& cluster, const CommittedOffsets& offsets) {
+// It decides where a group without offsets begins.
+std::string_view reset_setting_of(OffsetKind kind) {
+  return kind == OffsetKind::kShareStart ? "share.auto.offset.reset" : "auto.offset.reset";
+}
+
+std::string restart_text(Cluster& cluster, const CommittedOffsets& offsets, OffsetKind kind) {
   std::set<std::string> names;
   for (const auto& [id, committed] : offsets) names.insert(id.first);
   const auto spans =
@@ -66,9 +71,8 @@ std::string restart_text(Cluster& cluster, const CommittedOffsets& offsets) {
     read += next - span.start;
     unread += span.end - next;
   }
-  return fmt::format(
-      "its consumers would then skip {} with auto.offset.reset=latest, or read {} again with earliest",
-      number_of(unread, "record"), read);
+  return fmt::format("its consumers would then skip {} with {}=latest, or read {} again with earliest",
+                     number_of(unread, "record"), reset_setting_of(kind), read);
 }
 
 // Returns what the coordinator would answer.
@@ -76,11 +80,13 @@ Result<wire::ErrorCode> preview_group_deletion(Session& session, const std::stri
   TRIBUTARY_ASSIGN(const GroupInfo group, describe_group(session.cluster(), name));
   if (group.error != wire::ErrorCode::kNone) return group.error;
   if (!group.members.empty()) return wire::ErrorCode::kNonEmptyGroup;
-  TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), name));
-  session.report.footnote(
-      fmt::format("group {} would be deleted, with its committed offsets of {} partition{}", printable(name),
-                  offsets.size(), offsets.size() == 1 ? "" : "s"));
-  if (!offsets.empty()) session.report.footnote(restart_text(session.cluster(), offsets));
+  const OffsetKind kind = offset_kind_of(group.type);
+  TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), name, kind));
+  session.report.footnote(fmt::format("group {} would be deleted, with its {} offsets of {} partition{}",
+                                      printable(name),
+                                      kind == OffsetKind::kShareStart ? "start" : "committed", offsets.size(),
+                                      offsets.size() == 1 ? "" : "s"));
+  if (!offsets.empty()) session.report.footnote(restart_text(session.cluster(), offsets, kind));
   return wire::ErrorCode::kNone;
 }
 
@@ -88,8 +94,11 @@ Result<std::vector<DeletedOffset>> preview_offset_deletion(Session& session, con
                                                            const PartitionChoices& chosen) {
   TRIBUTARY_ASSIGN(const GroupInfo group, describe_group(session.cluster(), name));
   std::vector<DeletedOffset> deleted;
-  if (group.error != wire::ErrorCode::kNone) {
-    session.report.failure(fmt::format("group {}", name), group.error);
+  const OffsetKind kind = offset_kind_of(group.type);
+  const bool is_busy = kind == OffsetKind::kShareStart && !group.members.empty();
+  if (group.error != wire::ErrorCode::kNone || is_busy) {
+    session.report.failure(fmt::format("group {}", name),
+                           is_busy ? wire::ErrorCode::kNonEmptyGroup : group.error);
     return deleted;
   }
   for (const auto& [topic, partitions] : chosen) {
@@ -101,8 +110,33 @@ Result<std::vector<DeletedOffset>> preview_offset_deletion(Session& session, con
     for (const int32_t partition : partitions) deleted.push_back({{topic, partition}, code});
   }
   if (!session.report.failed())
-    session.report.footnote(
-        "if the group reads these partitions again, it begins as its auto.offset.reset says");
+    session.report.footnote(fmt::format("if the group reads these partitions again, it begins as its {} says",
+                                        reset_setting_of(kind)));
+  return deleted;
+}
+
+Result<std::vector<DeletedOffset>> delete_start_offsets(Session& session, const std::string& group,
+                                                        const PartitionChoices& chosen) {
+  using Response = wire::DeleteShareGroupOffsetsResponse;
+  wire::DeleteShareGroupOffsetsRequest request;
+  request.group_id = group;
+  for (const auto& [topic, partitions] : chosen) request.topics.emplace_back().topic_name = topic;
+  const auto code_of = [](const Response& response) { return response.error_code; };
+  TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_coordinator<Response>(group, request, code_of));
+  std::vector<DeletedOffset> deleted;
+  if (answer->error_code != wire::ErrorCode::kNone) {
+    session.report.failure(fmt::format("group {}", group), answer->error_code,
+                           answer->error_message.value_or(""));
+    return deleted;
+  }
+  for (const auto& one : answer->responses) {
+    const auto topic = chosen.find(std::string(one.topic_name));
+    if (topic == chosen.end()) continue;
+    if (one.error_code != wire::ErrorCode::kNone)
+      session.report.failure(topic->first, one.error_code, one.error_message.value_or(""));
+    for (const int32_t partition : topic->second)
+      deleted.push_back({{topic->first, partition}, one.error_code});
+  }
   return deleted;
 }
 
@@ -140,11 +174,17 @@ Result<std::vector<DeletedGroup>> group_delete(Session& session, const GroupDele
 Result<std::vector<DeletedOffset>> group_offset_delete(Session& session,
                                                        const GroupOffsetDeleteOptions& options) {
   TRIBUTARY_ASSIGN(const PartitionChoices choices, parse_partition_choices(options.topics));
-  TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), options.group));
+  TRIBUTARY_ASSIGN(const OffsetKind kind, find_offset_kind(session.cluster(), options.group));
+  const bool is_share = kind == OffsetKind::kShareStart;
+  if (is_share && !std::ranges::all_of(choices, [](const auto& choice) { return choice.second.empty(); }))
+    return fail(Errc::kInvalidArgument,
+                "a share group's offsets can be deleted only for whole topics; name no partitions");
+  TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), options.group, kind));
   const auto chosen = chosen_offsets(session, offsets, choices);
   std::vector<DeletedOffset> deleted;
   if (chosen.empty()) return deleted;
   if (options.dry_run) return preview_offset_deletion(session, options.group, chosen);
+  if (is_share) return delete_start_offsets(session, options.group, chosen);
   const auto request = to_request(options.group, chosen);
   const auto code_of = [](const wire::OffsetDeleteResponse& response) { return response.error_code; };
   TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask_coordinator<wire::OffsetDeleteResponse>(

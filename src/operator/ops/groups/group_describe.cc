@@ -13,7 +13,10 @@ namespace {
 
 GroupRows committed_and_assigned(const GroupInfo& group, const CommittedOffsets& committed) {
   GroupRows rows;
-  for (const auto& [id, offset] : committed) rows[id].committed = offset.offset;
+  for (const auto& [id, offset] : committed) {
+    rows[id].committed = offset.offset;
+    rows[id].unfinished = offset.unfinished;
+  }
   for (size_t i = 0; i < group.members.size(); ++i) {
     for (const TopicPartitions& topic : group.members[i].assignment) {
       for (const int32_t partition : topic.partitions) rows[{topic.topic, partition}].member = i;
@@ -55,10 +58,10 @@ void note_unknown_and_deleted(Report& report, const DescribedGroup& described) {
   if (const std::string some = named_partitions(described, why_lag_is_unknown); !some.empty())
     report.footnote(fmt::format("the lag of group {} is unknown in {}", name, some));
   if (const std::string some = named_partitions(described, deleted_offsets); !some.empty())
-    report.footnote(
-        fmt::format("records were deleted before group {} has read them, in {}; its consumers go on as their "
-                    "auto.offset.reset says",
-                    name, some));
+    report.footnote(fmt::format(
+        "records were deleted before group {} has read them, in {}; its consumers go on {}", name, some,
+        offset_kind_of(described.group.type) == OffsetKind::kShareStart ? "with the oldest record"
+                                                                        : "as their auto.offset.reset says"));
 }
 
 }  // namespace
@@ -68,7 +71,7 @@ Result<DescribedGroup> read_group(Cluster& cluster, const std::string& name) {
   TRIBUTARY_ASSIGN(described.group, describe_group(cluster, name));
   const GroupInfo& group = described.group;
   if (group.error != wire::ErrorCode::kNone) return described;
-  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(cluster, name));
+  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(cluster, name, offset_kind_of(group.type)));
   GroupRows rows = committed_and_assigned(group, committed);
   TRIBUTARY_ASSIGN(described.total, measure_lag(cluster, rows));
   const auto subscribes = [](const GroupMember& member) { return !member.topics.empty(); };

@@ -14,6 +14,12 @@ using PartitionLags = std::map<PartitionId, PartitionLag>;
 
 Offset position_of(const GroupPartition& row) { return row.committed.value_or(PartitionLag::kNoCommit); }
 
+// Includes what has arrived since the coordinator has told the rest, so the lag is that of its moment.
+int64_t finished_in(const GroupPartition& row) {
+  if (!row.unfinished || !row.end) return 0;
+  return std::max<int64_t>(std::max<int64_t>(*row.end - position_of(row), 0) - *row.unfinished, 0);
+}
+
 template <typename Keep>
 void keep_rows(Metadata& topics, const GroupRows& rows, Keep keep) {
   for (TopicInfo& topic : topics.topics) {
@@ -141,7 +147,7 @@ Result<GroupLagTotal> measure_lag(Cluster& cluster, GroupRows& rows) {
   link::LagSum sum;
   for (auto& [id, row] : rows) {
     if (row.error == wire::ErrorCode::kUnknownTopicOrPartition && !row.end) continue;
-    const auto lag = lags.at(id).lag_of(position_of(row), 0);
+    const auto lag = lags.at(id).lag_of(position_of(row), 0, finished_in(row));
     sum.add(lag);
     if (lag) {
       row.lag = lag->records;

@@ -31,7 +31,8 @@ Result<OffsetBound> parse_to(std::string_view text, TimestampMs now) {
 }
 
 Result<Target> positions_of_group(Cluster& cluster, const std::string& group) {
-  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(cluster, group));
+  TRIBUTARY_ASSIGN(const OffsetKind kind, find_offset_kind(cluster, group));
+  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(cluster, group, kind));
   if (committed.empty()) return fail(Errc::kNotFound, fmt::format("group '{}' has no offsets", group));
   Target target;
   target.positions.emplace();
@@ -67,13 +68,26 @@ Result<Target> target_of(Session& session, const GroupSeekOptions& options) {
   return Target{bound, {}, {}};
 }
 
-// A group with members would overwrite what is set here. Returns whether the group exists.
-Result<bool> refuse_active(Session& session, const std::string& group) {
+struct SoughtGroup {
+  bool exists;
+  OffsetKind kind;
+};
+
+// A group with members would overwrite what is set here.
+Result<SoughtGroup> find_idle_group(Session& session, const GroupSeekOptions& options) {
+  const std::string& group = options.group;
   TRIBUTARY_ASSIGN(const GroupInfo info, describe_group(session.cluster(), group));
   if (info.error != wire::ErrorCode::kNone && info.error != wire::ErrorCode::kGroupIdNotFound) {
     return fail(Errc::kNotFound, fmt::format("group '{}': {}", group, describe(info.error, info.message)));
   }
-  if (info.members.empty()) return info.error == wire::ErrorCode::kNone;
+  const bool exists = info.error == wire::ErrorCode::kNone;
+  const OffsetKind kind = options.share ? OffsetKind::kShareStart : offset_kind_of(info.type);
+  if (exists && kind != offset_kind_of(info.type))
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("group '{}' is a {} group; delete it first, or choose another name for the share group",
+                    group, info.type));
+  if (info.members.empty()) return SoughtGroup{exists, kind};
   const bool is_one = info.members.size() == 1;
   return fail(Errc::kUnsupported,
               fmt::format("group '{}': NON_EMPTY_GROUP: it has {} member{} ({}); stop {} first", group,
@@ -181,10 +195,10 @@ void note_effects(Report& report, const GroupSeekOptions& options, const std::ve
   add_footnotes(report, lines);
 }
 
-Status commit(Cluster& cluster, const std::string& group, std::vector<MovedOffset>& moves) {
+Status commit(Cluster& cluster, const std::string& group, OffsetKind kind, std::vector<MovedOffset>& moves) {
   std::map<PartitionId, Offset> offsets;
   for (const MovedOffset& move : moves) offsets[move.id] = move.next;
-  TRIBUTARY_ASSIGN(const auto codes, commit_offsets(cluster, group, offsets));
+  TRIBUTARY_ASSIGN(const auto codes, commit_offsets(cluster, group, kind, offsets));
   for (MovedOffset& move : moves) move.error = codes.at(move.id);
   return {};
 }
@@ -201,21 +215,25 @@ Json to_json(const MovedOffset& move) {
 
 Result<std::vector<MovedOffset>> group_seek(Session& session, const GroupSeekOptions& options) {
   TRIBUTARY_ASSIGN(const Target target, target_of(session, options));
-  TRIBUTARY_ASSIGN(const bool exists, refuse_active(session, options.group));
-  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(session.cluster(), options.group));
+  TRIBUTARY_ASSIGN(const SoughtGroup group, find_idle_group(session, options));
+  TRIBUTARY_ASSIGN(const auto committed, committed_offsets(session.cluster(), options.group, group.kind));
   TRIBUTARY_ASSIGN(const Metadata topics, partitions_to_move(session, options.topics, target, committed));
   TRIBUTARY_ASSIGN(const Spans spans,
                    list_spans(session.cluster(), topics, target.bound.value_or(OffsetBound{})));
   std::vector<MovedOffset> moves = plan(session, spans, target, committed);
-  if (!options.dry_run && !moves.empty()) TRIBUTARY_TRY(commit(session.cluster(), options.group, moves));
+  if (!options.dry_run && !moves.empty())
+    TRIBUTARY_TRY(commit(session.cluster(), options.group, group.kind, moves));
   for (const MovedOffset& move : moves) {
     if (move.error != wire::ErrorCode::kNone)
       session.report.failure(fmt::format("{} partition {}", move.id.first, move.id.second), move.error);
   }
-  if (!exists && committed.empty() &&
+  if (!group.exists && committed.empty() &&
       std::ranges::count(moves, wire::ErrorCode::kNone, &MovedOffset::error) > 0)
     session.report.footnote(new_group_text(session, options));
   note_effects(session.report, options, moves, spans);
+  if (group.exists && group.kind == OffsetKind::kShareStart && !moves.empty())
+    session.report.footnote(
+        "a share group gets all records from its new offsets on, also those that it had acknowledged");
   return moves;
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "groups/share_offsets.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
@@ -13,19 +14,23 @@
 #include "tributary/wire/messages/list_groups.h"
 #include "tributary/wire/messages/offset_commit.h"
 #include "tributary/wire/messages/offset_fetch.h"
+#include "tributary/wire/messages/share_group_describe.h"
 #include "tributary/wire/messages/streams_group_describe.h"
 
 namespace tributary::ops {
 namespace {
 
 using ConsumerGroups = wire::ConsumerGroupDescribeResponse;
+using ShareGroups = wire::ShareGroupDescribeResponse;
 using StreamsGroups = wire::StreamsGroupDescribeResponse;
 using ClassicGroups = wire::DescribeGroupsResponse;
 
 template <typename Member>
 GroupMember member_with_epoch(const Member& from) {
+  std::optional<std::string> instance_id;
+  if constexpr (requires { from.instance_id; }) instance_id = from.instance_id;
   return {std::string(from.member_id),
-          std::optional<std::string>(from.instance_id),
+          std::move(instance_id),
           std::string(from.client_id),
           std::string(from.client_host),
           {},
@@ -33,8 +38,7 @@ GroupMember member_with_epoch(const Member& from) {
           from.member_epoch};
 }
 
-void add_members(const ConsumerGroups::DescribedGroup& group, GroupInfo& info) {
-  info.type = "consumer";
+void add_subscribers(const auto& group, GroupInfo& info) {
   info.assignor = group.assignor_name;
   for (const auto& from : group.members) {
     GroupMember& member = info.members.emplace_back(member_with_epoch(from));
@@ -42,6 +46,16 @@ void add_members(const ConsumerGroups::DescribedGroup& group, GroupInfo& info) {
     for (const auto& topic : from.assignment.topic_partitions)
       member.assignment.push_back({std::string(topic.topic_name), topic.partitions});
   }
+}
+
+void add_members(const ConsumerGroups::DescribedGroup& group, GroupInfo& info) {
+  info.type = "consumer";
+  add_subscribers(group, info);
+}
+
+void add_members(const ShareGroups::DescribedGroup& group, GroupInfo& info) {
+  info.type = "share";
+  add_subscribers(group, info);
 }
 
 std::vector<std::string> task_names(const std::vector<StreamsGroups::TaskIds>& tasks) {
@@ -120,6 +134,10 @@ Result<std::optional<GroupInfo>> describe_with(Cluster& cluster, const std::stri
   return info;
 }
 
+Result<std::optional<GroupInfo>> describe_share_group(Cluster& cluster, const std::string& group) {
+  return describe_with<wire::ShareGroupDescribeRequest, ShareGroups>(cluster, group);
+}
+
 Result<GroupInfo> describe_classic_group(Cluster& cluster, const std::string& group) {
   wire::DescribeGroupsRequest request;
   request.groups = {group};
@@ -159,6 +177,16 @@ bool passes(const ListedGroup& group, const GroupFilter& filter) {
 
 }  // namespace
 
+OffsetKind offset_kind_of(std::string_view group_type) {
+  return to_lower(group_type) == "share" ? OffsetKind::kShareStart : OffsetKind::kCommitted;
+}
+
+Result<OffsetKind> find_offset_kind(Cluster& cluster, const std::string& group) {
+  TRIBUTARY_ASSIGN(const auto info, describe_share_group(cluster, group));
+  const bool is_share = info && info->error != wire::ErrorCode::kGroupAuthorizationFailed;
+  return is_share ? OffsetKind::kShareStart : OffsetKind::kCommitted;
+}
+
 Result<GroupInfo> describe_group(Cluster& cluster, const std::string& group) {
   TRIBUTARY_ASSIGN(const int32_t coordinator, cluster.coordinator(group));
   TRIBUTARY_ASSIGN(auto info,
@@ -167,14 +195,18 @@ Result<GroupInfo> describe_group(Cluster& cluster, const std::string& group) {
     TRIBUTARY_ASSIGN(info, (describe_with<wire::StreamsGroupDescribeRequest, StreamsGroups>(cluster, group)));
   }
   if (!info) {
+    TRIBUTARY_ASSIGN(info, describe_share_group(cluster, group));
+  }
+  if (!info) {
     TRIBUTARY_ASSIGN(info, describe_classic_group(cluster, group));
   }
   info->coordinator = coordinator;
   return std::move(*info);
 }
 
-Result<CommittedOffsets> committed_offsets(Cluster& cluster, const std::string& group) {
+Result<CommittedOffsets> committed_offsets(Cluster& cluster, const std::string& group, OffsetKind kind) {
   constexpr int16_t kLastWithNames = 9;
+  if (kind == OffsetKind::kShareStart) return read_start_offsets(cluster, group);
   wire::OffsetFetchRequest request;
   request.group_id = group;
   request.topics = std::nullopt;
@@ -195,12 +227,13 @@ Result<CommittedOffsets> committed_offsets(Cluster& cluster, const std::string& 
   return offsets;
 }
 
-Result<std::map<PartitionId, wire::ErrorCode>> commit_offsets(Cluster& cluster, const std::string& group,
-                                                              const std::map<PartitionId, Offset>& offsets) {
+Result<PartitionErrors> commit_offsets(Cluster& cluster, const std::string& group, OffsetKind kind,
+                                       const std::map<PartitionId, Offset>& offsets) {
   constexpr int16_t kLastCommitWithNames = 9;
+  if (kind == OffsetKind::kShareStart) return alter_start_offsets(cluster, group, offsets);
   wire::OffsetCommitRequest request;
   request.group_id = group;
-  std::map<PartitionId, wire::ErrorCode> codes;
+  PartitionErrors codes;
   for (const auto& [id, offset] : offsets) {
     if (request.topics.empty() || request.topics.back().name != id.first)
       request.topics.emplace_back().name = id.first;

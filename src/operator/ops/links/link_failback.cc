@@ -111,28 +111,34 @@ Status count_records(Session& session, FailbackCut& cut) {
 }
 
 // Other records will get the offsets that are cut, and a group that has committed one of them would skip
-// these.
+// these. A share group may have acknowledged them although its start offset is lower.
 Status take_back_offsets(Session& session, const std::vector<FailbackCut>& cuts, bool dry_run) {
   TRIBUTARY_ASSIGN(const auto groups, list_groups(session, {}));
   for (const ListedGroup& group : groups) {
-    TRIBUTARY_ASSIGN(const CommittedOffsets committed, committed_offsets(session.cluster(), group.name));
+    const OffsetKind kind = offset_kind_of(group.type);
+    const bool is_share = kind == OffsetKind::kShareStart;
+    TRIBUTARY_ASSIGN(const CommittedOffsets committed,
+                     committed_offsets(session.cluster(), group.name, kind));
     std::map<PartitionId, Offset> lower;
     for (const FailbackCut& cut : cuts) {
       const auto offset = committed.find({cut.topic, cut.partition});
-      if (offset != committed.end() && offset->second.offset > cut.common) lower[offset->first] = cut.common;
+      if (offset == committed.end()) continue;
+      if (offset->second.offset > cut.common || (is_share && cut.end > cut.common))
+        lower[offset->first] = std::min(offset->second.offset, cut.common);
     }
     if (lower.empty()) continue;
-    std::map<PartitionId, wire::ErrorCode> codes;
+    PartitionErrors codes;
     if (!dry_run) {
-      TRIBUTARY_ASSIGN(codes, commit_offsets(session.cluster(), group.name, lower));
+      TRIBUTARY_ASSIGN(codes, commit_offsets(session.cluster(), group.name, kind, lower));
     }
     for (const auto& [id, offset] : lower) {
       if (codes[id] != wire::ErrorCode::kNone)
         return fail(
             Errc::kDenied,
-            fmt::format("group {} has read records of {}-{} that the failback deletes, and cannot go back to "
+            fmt::format("group {} {} read records of {}-{} that the failback deletes, and cannot go back to "
                         "offset {}: {}. Stop its consumers, and repeat the command",
-                        group.name, id.first, id.second, offset, wire::error_name(codes[id])));
+                        group.name, is_share ? "may have" : "has", id.first, id.second, offset,
+                        wire::error_name(codes[id])));
       session.report.note(fmt::format("group {} {} back to offset {} of {}-{}", group.name,
                                       dry_run ? "would go" : "goes", offset, id.first, id.second));
     }

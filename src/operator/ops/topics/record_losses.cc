@@ -32,7 +32,8 @@ struct Unread {
 // Returns the records by topic. A group reads the topics that it has offsets for, or that its members name.
 Result<std::map<std::string, Unread>> unread_by(Cluster& cluster, const ListedGroup& group,
                                                 const DoomedRecords& doomed) {
-  TRIBUTARY_ASSIGN(const CommittedOffsets committed, committed_offsets(cluster, group.name));
+  TRIBUTARY_ASSIGN(const CommittedOffsets committed,
+                   committed_offsets(cluster, group.name, offset_kind_of(group.type)));
   std::set<std::string> topics;
   for (const auto& [id, offset] : committed) topics.insert(id.first);
   if (group.state != "Empty") {
