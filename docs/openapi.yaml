@@ -1761,7 +1761,7 @@ components:
         retried: {type: boolean, description: The cursor tries it again.}
     DeadLetters:
       type: object
-      required: [reason, topic, count, first_time, last_time, filter, example]
+      required: [reason, topic, count, first_time, last_time, filter, example, is_bare]
       properties:
         reason: {type: string}
         topic: {type: [string, 'null'], description: 'Where they came from, as their headers say.'}
@@ -1769,6 +1769,7 @@ components:
         first_time: {type: integer, format: int64}
         last_time: {type: integer, format: int64}
         filter: {type: string, description: Selects this group.}
+        is_bare: {type: boolean, description: 'Letters of a share group without key and value, which cannot be sent back.'}
         example: {$ref: '#/components/schemas/Record'}
     SearchResult:
       description: The counts are those of this call.

@@ -10,7 +10,8 @@ namespace tributary::ops {
 struct DeadLetterGroup {
   std::string reason;
   std::optional<std::string> topic;
-  std::string filter;  // selects the records of this group
+  std::string filter;    // selects the records of this group
+  bool is_bare = false;  // letters of a share group without key and value, which cannot be sent back
   uint64_t count = 0;
   TimestampMs first_time = 0, last_time = 0;
   Record example = {};

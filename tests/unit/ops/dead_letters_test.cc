@@ -19,7 +19,8 @@ std::vector<wire::RecordView> views_of(const std::vector<uint8_t>& batch) {
 // The console sends a group back with its filter, so that must select the group and nothing else.
 TEST(DeadLetters, FilterOfAGroup_SelectsExactlyItsRecords) {
   const std::vector<std::string> names = {"__connect.errors.topic", "__connect.errors.exception.message",
-                                          "kafka_dlt-original-topic", "kafka_dlt-exception-fqcn"},
+                                          "kafka_dlt-original-topic", "kafka_dlt-exception-fqcn",
+                                          "__dlq.errors.topic"},
                                  texts = {"",
                                           "orders",
                                           R"(" or key exists or "\)",
@@ -39,7 +40,7 @@ TEST(DeadLetters, FilterOfAGroup_SelectsExactlyItsRecords) {
       header.key = names[random() % names.size()];
       if (random() % 8 != 0) header.value = as_bytes(texts[random() % texts.size()]);
     }
-    builder.append(0, as_bytes("k"), std::nullopt, headers);
+    builder.append(0, random() % 2 == 0 ? std::optional(as_bytes("k")) : std::nullopt, std::nullopt, headers);
   }
   const std::vector<uint8_t> batch = builder.build();
   const auto views = views_of(batch);
@@ -54,6 +55,20 @@ TEST(DeadLetters, FilterOfAGroup_SelectsExactlyItsRecords) {
     };
     EXPECT_EQ(std::ranges::count_if(views, is_kept), group.count) << group.filter;
   }
+}
+
+TEST(DeadLetters, OfAShareGroup_WithoutKeyAndValue_AreKeptApart) {
+  const wire::Header headers[] = {{"__dlq.errors.topic", as_bytes("jobs")}};
+  wire::BatchBuilder builder({});
+  builder.append(0, as_bytes("k"), std::nullopt, headers);
+  builder.append(0, std::nullopt, as_bytes(""), headers);
+  builder.append(0, std::nullopt, std::nullopt, headers);
+  const std::vector<uint8_t> batch = builder.build();
+  DeadLetterGroups groups;
+  for (const auto& view : views_of(batch)) groups.add(view, 0, view.offset_delta, 0);
+  const auto found = groups.take();
+  ASSERT_EQ(found.size(), 2);
+  EXPECT_EQ(std::tuple(found[0].count, found[0].is_bare, found[1].is_bare), std::tuple(2U, false, true));
 }
 
 TEST(RecordPreview, LongFields_AreCutBetweenCharacters) {

@@ -32,8 +32,8 @@ function LikelyTopics() {
           <Table label="Likely topics" rows={[...topics.values()]} columns={COLUMNS} />
         ) : (
           <Empty icon="letter" title="No topic looks like one for dead letters">
-            Links, Kafka Connect and Spring put records that they cannot handle into a topic, with the reason in a
-            header. Here you can send them back.
+            Share groups, links, Kafka Connect and Spring put records that they cannot handle into a topic, with the
+            reason in a header. Here you can send them back.
           </Empty>
         )
       }

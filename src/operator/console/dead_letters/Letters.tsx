@@ -27,6 +27,9 @@ interface Props {
   isCounted: boolean;
 }
 
+const WHY_BARE =
+  "A share group copies these only with errors.deadletterqueue.copy.record.enable=true. The headers name the topic, partition and offset of each original.";
+
 function Amount({ topic, isCounted, groups }: Props & { groups: DeadLetters[] }) {
   const sent = useLastSent(
     topic,
@@ -101,11 +104,24 @@ function Reason({ group, most, ...scope }: Props & { group: DeadLetters; most: n
           >
             Records
           </a>
-          <ChangeButton icon="replay" label={`Send back: ${visible(reason)}`} onClick={() => sendBack(scope, [group])}>
-            Send back
-          </ChangeButton>
+          {!group.is_bare && (
+            <ChangeButton
+              icon="replay"
+              label={`Send back: ${visible(reason)}`}
+              onClick={() => sendBack(scope, [group])}
+            >
+              Send back
+            </ChangeButton>
+          )}
         </div>
       </div>
+      {group.is_bare && (
+        <Notice
+          tone="warn"
+          title="These letters have no key and no value, so they cannot be sent back"
+          text={WHY_BARE}
+        />
+      )}
       {isOpen && <RecordDetail topic={scope.topic} record={example} />}
     </li>
   );
@@ -148,9 +164,10 @@ export function Letters({ topic }: { topic: string }) {
       </Card>
       {[...new Set(groups.map((group) => group.topic))].map((origin) => {
         const own = groups.filter((group) => group.topic === origin);
-        const all = own.length > 1 && (
-          <ChangeButton kind="primary" icon="replay" onClick={() => sendBack(scope, own)}>
-            Send all back
+        const whole = own.filter(({ is_bare }) => !is_bare);
+        const all = whole.length > 1 && (
+          <ChangeButton kind="primary" icon="replay" onClick={() => sendBack(scope, whole)}>
+            {whole.length < own.length ? "Send all with records back" : "Send all back"}
           </ChangeButton>
         );
         return (

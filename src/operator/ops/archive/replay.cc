@@ -6,7 +6,9 @@
 #include "archive/replay_parts.h"
 #include "archive/replay_placement.h"
 #include "common/typed_time.h"
+#include "records/bare_letters.h"
 #include "records/filter_count.h"
+#include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/control/topic_names.h"
@@ -164,6 +166,19 @@ void comment_on_parts(Session& session, const ReplayOptions& options, const Repl
     session.report.note("these offsets are counted before the filter; fewer records may be copied");
 }
 
+// Returns the filter that the replay runs with.
+Result<std::string> without_bare_letters(Session& session, const ReplayOptions& options) {
+  const auto takes_letters = read_config(session.cluster(), {ConfigResource::Type::kTopic, options.topic},
+                                         "errors.deadletterqueue.group.enable");
+  if (to_lower(takes_letters.value_or("")) != "true") return options.filter;
+  if (!options.filter.empty()) TRIBUTARY_TRY(link::Filter::compile(options.filter));
+  session.report.note(fmt::format("dead letters without key and value are left out, if there are any: {}",
+                                  kWhyLettersAreBare));
+  const std::string is_whole =
+      fmt::format(R"(not (header("{}") exists and {}))", kShareLetterHeader, kIsBareLetter);
+  return options.filter.empty() ? is_whole : fmt::format("({}) and {}", options.filter, is_whole);
+}
+
 std::string name_for(const Session& session, const ReplayOptions& options) {
   constexpr size_t kMostOfTopic = 75;  // of the 100 characters that a link's name may have
   std::string topic = options.topic.substr(0, kMostOfTopic);
@@ -300,7 +315,8 @@ Json to_json(const ReplayPlan& plan) {
           {"partitions", to_json(plan.parts)}};
 }
 
-Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& options) {
+Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& given) {
+  ReplayOptions options = given;
   if (options.topic == options.into) return fail(Errc::kInvalidArgument, "--into must be another topic");
   if (const auto fault = control::target_name_fault(options.into))
     return fail(Errc::kInvalidArgument, "--into: " + *fault);
@@ -314,6 +330,7 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   keep_partitions(session, plan.source, options.partitions);
   TRIBUTARY_TRY(find_parts(session, plan));
   if (session.report.failed()) return std::nullopt;
+  TRIBUTARY_ASSIGN(options.filter, without_bare_letters(session, given));
   TRIBUTARY_ASSIGN(plan.definition.placement, choose_placement(session, options, whole, ranges_of(plan)));
   TRIBUTARY_ASSIGN(const std::string definition, definition_for(options, plan));
   if (!options.dry_run) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "records/bare_letters.h"
 #include "tributary/base/text.h"
 #include "tributary/link/placement.h"
 
@@ -51,26 +52,31 @@ class HeaderProbe {
     return std::string(whole.substr(0, cut));
   }
 
+  void require(const std::string& condition) { filter += (filter.empty() ? "" : " and ") + condition; }
+
   std::string filter;
 
  private:
-  void require(const std::string& condition) { filter += (filter.empty() ? "" : " and ") + condition; }
-
   std::vector<wire::Header> headers_;
 };
 
 DeadLetterGroup group_of(const wire::RecordView& record) {
   HeaderProbe probe(record);
   std::optional<std::string> topic, reason;
+  bool is_bare = false;
   for (const link::LetterHeaders& convention : link::letter_headers()) {
     topic = probe.look_for(convention.topic);
     if (!topic) continue;
     for (const std::string_view name : convention.reasons) {
       if (!reason && !name.empty()) reason = probe.look_for(name);
     }
+    if (convention.topic == kShareLetterHeader) {
+      is_bare = !record.key && !record.value;
+      probe.require(fmt::format("{}({})", is_bare ? "" : "not ", kIsBareLetter));
+    }
     break;
   }
-  return {reason.value_or("No header gives a reason"), std::move(topic), std::move(probe.filter)};
+  return {reason.value_or("No header gives a reason"), std::move(topic), std::move(probe.filter), is_bare};
 }
 
 }  // namespace
@@ -104,9 +110,14 @@ std::vector<DeadLetterGroup> DeadLetterGroups::take() {
 }
 
 Json to_json(const DeadLetterGroup& group) {
-  return {{"reason", group.reason},           {"topic", or_null(group.topic)}, {"count", group.count},
-          {"first_time", group.first_time},   {"last_time", group.last_time},  {"filter", group.filter},
-          {"example", to_json(group.example)}};
+  return {{"reason", group.reason},
+          {"topic", or_null(group.topic)},
+          {"count", group.count},
+          {"first_time", group.first_time},
+          {"last_time", group.last_time},
+          {"filter", group.filter},
+          {"example", to_json(group.example)},
+          {"is_bare", group.is_bare}};
 }
 
 }  // namespace tributary::ops

@@ -1,5 +1,6 @@
 #include "tributary/ops/send_record.h"
 
+#include "records/bare_letters.h"
 #include "records/record_samples.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/client/kafka_error.h"
@@ -23,6 +24,13 @@ std::vector<wire::Header> headers_of(const SendOptions& options) {
   headers.reserve(options.headers.size());
   for (const auto& [key, value] : options.headers) headers.push_back({key, view_of(value)});
   return headers;
+}
+
+bool sends_bare_letter_back(const SendOptions& options) {
+  return !options.key && !options.value &&
+         std::ranges::any_of(headers_of(options), [&](const wire::Header& header) {
+           return header.key == kShareLetterHeader && header.value && as_text(*header.value) == options.topic;
+         });
 }
 
 // Returns the partition of a record that is sent again, and says by which rule. Null: no such rule applies.
@@ -133,6 +141,10 @@ Status append_batch(Cluster& cluster, int32_t leader, ByteView batch, SentRecord
 Result<SentRecord> send_record(Session& session, const SendOptions& options) {
   TRIBUTARY_ASSIGN(const TopicInfo topic, find_topic(session, options.topic));
   if (topic.internal) return fail(Errc::kUnsupported, fmt::format("only brokers write to {}", topic.name));
+  if (sends_bare_letter_back(options))
+    return fail(Errc::kInvalidArgument,
+                fmt::format("this dead letter has no key and no value, so it is not sent back: {}",
+                            kWhyLettersAreBare));
   const TimestampMs now = session.now();
   TRIBUTARY_ASSIGN(const auto placed, place_again(session, topic, options));
   TRIBUTARY_ASSIGN(const PartitionInfo partition,

@@ -48,6 +48,14 @@ export const tests = {
     });
   },
 
+  async "does not send letters without records back"({ cluster, open }) {
+    await cluster.createTopic("dlq.jobs");
+    await cluster.produce("dlq.jobs", "\n", "--tombstone", "--header=__dlq.errors.topic=orders");
+    const page = await open(cluster.url("dead-letters/dlq.jobs"));
+    await shows(region(page, "From orders"), "cannot be sent back", "copy.record.enable");
+    assert.equal(await page.getByRole("button", { name: /^Send/ }).count(), 0);
+  },
+
   async "refuses an internal topic as the target"({ cluster, open, allowStatus }) {
     allowStatus(400, /v1\/replay/);
     const page = await open(cluster.url("dead-letters/dead.letters"));

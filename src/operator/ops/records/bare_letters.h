@@ -1,0 +1,16 @@
+// A share group's dead letter has its record's key and value only if the group copies them. Without them it
+// is bare: to send it back would add an empty record.
+#pragma once
+#include <string_view>
+
+namespace tributary::ops {
+
+inline constexpr std::string_view kShareLetterHeader = "__dlq.errors.topic";
+// In the language of filters, for records with that header.
+inline constexpr std::string_view kIsBareLetter = "not key exists and not value exists";
+inline constexpr std::string_view kWhyLettersAreBare =
+    "a share group copies these only with errors.deadletterqueue.copy.record.enable=true. The headers name "
+    "the "
+    "topic, partition and offset of the original";
+
+}  // namespace tributary::ops
