@@ -2,6 +2,7 @@
 // with what it remembers, so that only changes are translated and committed here. An offset moves forward
 // from what the group has committed here. It moves backward only if it did so at the source and nobody here
 // has moved it since. If several links gather into a partition, a group gets the lowest of their offsets.
+// The start offsets of share groups count as commits.
 //
 // This memory is not persistent and limited in size. A group that is not remembered is treated like a new
 // one. Sans-IO; one thread.
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "tributary/link/plan.h"
+#include "tributary/wire/messages/describe_share_group_offsets.h"
 #include "tributary/wire/messages/offset_fetch.h"
 
 namespace tributary::link {
@@ -30,6 +32,7 @@ struct Committed {
   };
   std::vector<One> offsets;
   std::vector<std::pair<std::string_view, wire::ErrorCode>> refused;  // groups, or parts of them
+  bool is_share = false;
 };
 // Limits a request to versions that name topics by name; later ones use ids.
 template <typename Request>
@@ -39,6 +42,13 @@ struct ByName : Request {
 // Asks for everything that these groups have committed. Before version 8 it asks only for the first group.
 ByName<wire::OffsetFetchRequest> ask_committed(std::span<const std::string> groups);
 Committed read_committed(const wire::OffsetFetchResponse& answer, std::string_view first_group);
+// The same for share groups. Later versions fail without the leader of a partition, because they tell the
+// lag.
+struct StartsRequest : wire::DescribeShareGroupOffsetsRequest {
+  static constexpr int16_t kMaxVersion = 0;
+};
+StartsRequest ask_starts(std::span<const std::string> groups);
+Committed read_starts(const wire::DescribeShareGroupOffsetsResponse& answer);
 
 // A group's offset in a partition of the source.
 struct SourceOffset {
@@ -55,6 +65,7 @@ struct GroupOffset {
   std::string group;
   std::vector<SourceOffset> sources;  // those of the partition whose topics the group reads
   Offset limit = INT64_MAX;  // what the group has not read of other links' sources begins here; -1: unknown
+  bool is_share = false;
 
   const Feed& feed() const { return sources.front().feed; }
   // Returns the source with the lowest offset here. A group that continues there misses nothing.

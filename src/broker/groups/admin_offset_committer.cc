@@ -26,8 +26,12 @@ AdminOffsetCommitter::~AdminOffsetCommitter() {
 }
 
 void AdminOffsetCommitter::refused(std::string_view group, ErrorCode error) {
-  fault_(
-      fmt::format("cannot commit offsets of group {} in this cluster: {}", group, wire::error_name(error)));
+  const std::string_view advice =
+      error == ErrorCode::kUnsupportedVersion ? "; run 'tributary feature upgrade', or exclude the group"
+      : error == ErrorCode::kGroupIdNotFound  ? "; a group of another type has this name here"
+                                              : "";
+  fault_(fmt::format("cannot commit offsets of group {} in this cluster: {}{}", group,
+                     wire::error_name(error), advice));
 }
 
 template <typename Response, typename Request>
@@ -39,6 +43,7 @@ void AdminOffsetCommitter::ask(const Request& request, int16_t min_version) {
 void AdminOffsetCommitter::commit(std::vector<link::GroupOffset> offsets, std::function<void()> done) {
   done_ = std::move(done);
   groups_.clear();
+  is_share_ = !offsets.empty() && offsets.front().is_share;
   const control::ImagePtr& image = service_.partitions.manager->image();
   for (link::GroupOffset& offset : offsets) {
     const control::TopicPtr topic = image->find_topic(offset.feed().into);
@@ -77,17 +82,29 @@ void AdminOffsetCommitter::next_coordinator() {
   groups_ = std::move(next.mapped());
   names_.clear();
   for (const auto& [group, all] : groups_) names_.push_back(group);
+  if (is_share_) {
+    starts_request_ = link::ask_starts(names_);
+    return ask<wire::DescribeShareGroupOffsetsResponse>(starts_request_);
+  }
   fetch_request_ = link::ask_committed(names_);
   ask<wire::OffsetFetchResponse>(fetch_request_, kFetchesMany);
 }
 
 void AdminOffsetCommitter::take(const wire::OffsetFetchResponse* answer) {
-  if (answer == nullptr) {
-    fault_(channel_->fault());
-    return next_coordinator();
-  }
+  if (answer == nullptr) return give_up_coordinator();
   keep_due(link::read_committed(*answer, names_.front()));
   next_group();
+}
+
+void AdminOffsetCommitter::take(const wire::DescribeShareGroupOffsetsResponse* answer) {
+  if (answer == nullptr) return give_up_coordinator();
+  keep_due(link::read_starts(*answer));
+  next_group();
+}
+
+void AdminOffsetCommitter::give_up_coordinator() {
+  fault_(channel_->fault());
+  next_coordinator();
 }
 
 void AdminOffsetCommitter::keep_due(const link::Committed& here) {
@@ -111,6 +128,11 @@ void AdminOffsetCommitter::keep_due(const link::Committed& here) {
 
 void AdminOffsetCommitter::next_group() {
   if (groups_.empty()) return next_coordinator();
+  pauses_ = 0;
+  is_share_ ? alter_share_group() : commit_group();
+}
+
+void AdminOffsetCommitter::commit_group() {
   const auto& [group, offsets] = *groups_.begin();
   commit_request_ = {};
   commit_request_.group_id = group;
@@ -125,24 +147,59 @@ void AdminOffsetCommitter::next_group() {
   ask<wire::OffsetCommitResponse>(commit_request_);
 }
 
+void AdminOffsetCommitter::alter_share_group() {
+  const auto& [group, offsets] = *groups_.begin();
+  alter_request_ = {};
+  alter_request_.group_id = group;
+  for (const auto& [place, offset] : offsets) {
+    auto& topics = alter_request_.topics;
+    if (topics.empty() || topics.back().topic_name != place.first)
+      topics.emplace_back().topic_name = place.first;
+    topics.back().partitions.push_back({.partition_index = place.second, .start_offset = offset.here()});
+  }
+  ask<wire::AlterShareGroupOffsetsResponse>(alter_request_);
+}
+
 void AdminOffsetCommitter::take(const wire::OffsetCommitResponse* answer) {
-  const auto group = groups_.extract(groups_.begin());
-  if (answer == nullptr) {
-    fault_(channel_->fault());
-    return next_coordinator();
-  }
+  if (answer == nullptr) return give_up_coordinator();
   for (const auto& topic : answer->topics) {
-    for (const auto& one : topic.partitions) {
-      const auto offset = group.mapped().find({std::string(topic.name), one.partition_index});
-      if (offset == group.mapped().end()) continue;
-      if (one.error_code == ErrorCode::kNone) {
-        known_.remember(offset->second);
-        ++committed_;
-      } else if (one.error_code != ErrorCode::kUnknownMemberId) {  // else the group has members here
-        refused(group.key(), one.error_code);
-      }
-    }
+    for (const auto& one : topic.partitions)
+      take_outcome({std::string(topic.name), one.partition_index}, one.error_code);
   }
+  end_group();
+}
+
+// The coordinator takes one change of a group at a time, and the leaders of its other partitions send theirs,
+// too.
+void AdminOffsetCommitter::take(const wire::AlterShareGroupOffsetsResponse* answer) {
+  constexpr int kMostPauses = 20;
+  constexpr std::chrono::milliseconds kPause{50};
+  if (answer == nullptr) return give_up_coordinator();
+  if (answer->error_code == ErrorCode::kCoordinatorLoadInProgress && ++pauses_ <= kMostPauses)
+    return pause_.after(kPause, [this] { alter_share_group(); });
+  if (answer->error_code != ErrorCode::kNone && answer->error_code != ErrorCode::kNonEmptyGroup)
+    refused(groups_.begin()->first, answer->error_code);
+  for (const auto& topic : answer->responses) {
+    for (const auto& one : topic.partitions)
+      take_outcome({std::string(topic.topic_name), one.partition_index}, one.error_code);
+  }
+  end_group();
+}
+
+void AdminOffsetCommitter::take_outcome(const Place& place, ErrorCode error) {
+  const auto& [group, offsets] = *groups_.begin();
+  const auto offset = offsets.find(place);
+  if (offset == offsets.end()) return;
+  if (error == ErrorCode::kNone) {
+    known_.remember(offset->second);
+    ++committed_;
+  } else if (error != ErrorCode::kUnknownMemberId) {  // else the group has members here
+    refused(group, error);
+  }
+}
+
+void AdminOffsetCommitter::end_group() {
+  groups_.erase(groups_.begin());
   next_group();
 }
 

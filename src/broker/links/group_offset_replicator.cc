@@ -2,6 +2,7 @@
 
 #include "links/links.h"
 #include "links/translate_offsets.h"
+#include "tributary/base/text.h"
 
 namespace tributary::broker {
 
@@ -93,20 +94,29 @@ void GroupOffsetReplicator::take(const wire::ListGroupsResponse* answer) {
     note(fmt::format("the source answers ListGroups with {}", wire::error_name(answer->error_code)));
   } else {
     for (const auto& group : answer->groups) {
-      if (patterns_.match(group.group_id)) groups_.emplace_back(group.group_id);
+      if (!patterns_.match(group.group_id)) continue;
+      (to_lower(group.group_type) == "share" ? share_groups_ : groups_).emplace_back(group.group_id);
     }
   }
   next_groups();
 }
 
 void GroupOffsetReplicator::next_groups() {
-  if (groups_.empty()) {
+  const bool is_share = groups_.empty();
+  std::vector<std::string>& left = is_share ? share_groups_ : groups_;
+  if (left.empty()) {
     brokers_.pop_back();
     return next_broker();
   }
-  const size_t count = takes_many_ ? std::min(groups_.size(), kGroupsAtOnce) : 1;
-  asked_.assign(groups_.end() - static_cast<ptrdiff_t>(count), groups_.end());
-  groups_.resize(groups_.size() - count);
+  const size_t count = takes_many_ ? std::min(left.size(), kGroupsAtOnce) : 1;
+  asked_.assign(left.end() - static_cast<ptrdiff_t>(count), left.end());
+  left.resize(left.size() - count);
+  if (is_share) {
+    starts_request_ = link::ask_starts(asked_);
+    return channel_->call<wire::DescribeShareGroupOffsetsResponse>(
+        brokers_.back(), starts_request_, kGroupRequestTimeoutMs,
+        while_alive_([this](const wire::DescribeShareGroupOffsetsResponse* answer) { take(answer); }));
+  }
   fetch_request_ = link::ask_committed(asked_);
   channel_->call<wire::OffsetFetchResponse>(
       brokers_.back(), fetch_request_, kGroupRequestTimeoutMs,
@@ -114,12 +124,21 @@ void GroupOffsetReplicator::next_groups() {
 }
 
 void GroupOffsetReplicator::take(const wire::OffsetFetchResponse* answer) {
-  if (answer == nullptr) {
-    note(channel_->fault());
-    groups_.clear();
-    return next_groups();
-  }
-  const link::Committed committed = link::read_committed(*answer, asked_.front());
+  answer == nullptr ? give_up_broker() : translate(link::read_committed(*answer, asked_.front()));
+}
+
+void GroupOffsetReplicator::take(const wire::DescribeShareGroupOffsetsResponse* answer) {
+  answer == nullptr ? give_up_broker() : translate(link::read_starts(*answer));
+}
+
+void GroupOffsetReplicator::give_up_broker() {
+  note(channel_->fault());
+  groups_.clear();
+  share_groups_.clear();
+  next_groups();
+}
+
+void GroupOffsetReplicator::translate(const link::Committed& committed) {
   for (const auto& [group, error] : committed.refused)
     note(fmt::format("group {} at the source: {}", group, wire::error_name(error)));
   translate_offsets(

@@ -1,7 +1,7 @@
-// Copies the committed offsets of consumer groups over a link, for the partitions that this broker leads. It
-// is an ordinary client of both clusters. In each round it asks one broker of the source after another for
-// its groups, and for the offsets of a few groups at a time, so that no more than these are in memory.
-// Control thread.
+// Copies the committed offsets of consumer groups and the start offsets of share groups over a link, for the
+// partitions that this broker leads. It is an ordinary client of both clusters. In each round it asks one
+// broker of the source after another for its groups, and for the offsets of a few groups at a time, so that
+// no more than these are in memory. Control thread.
 #pragma once
 #include <memory>
 #include <string>
@@ -33,6 +33,9 @@ class GroupOffsetReplicator {
   void take(const wire::ListGroupsResponse* answer);
   void next_groups();
   void take(const wire::OffsetFetchResponse* answer);
+  void take(const wire::DescribeShareGroupOffsetsResponse* answer);
+  void give_up_broker();
+  void translate(const link::Committed& committed);
   void commit(std::vector<link::GroupOffset> offsets);
   void end();
   void note(std::string fault);
@@ -58,12 +61,13 @@ class GroupOffsetReplicator {
   // The current round.
   std::set<SourcePartition> last_for_;  // those of promoting_ for which it can be the last one
   bool refreshes_ = false;
-  std::vector<Endpoint> brokers_;    // the last one is being asked
-  std::vector<std::string> groups_;  // of that broker, still to be asked for
-  std::vector<std::string> asked_;   // those being asked for
-  bool takes_many_ = false;          // that broker accepts several groups in one request
+  std::vector<Endpoint> brokers_;                   // the last one is being asked
+  std::vector<std::string> groups_, share_groups_;  // of that broker, still to be asked for
+  std::vector<std::string> asked_;                  // those being asked for
+  bool takes_many_ = false;                         // that broker accepts several groups in one request
   wire::ListGroupsRequest list_request_;
   link::ByName<wire::OffsetFetchRequest> fetch_request_;
+  link::StartsRequest starts_request_;
   net::WhileAlive while_alive_;
 };
 

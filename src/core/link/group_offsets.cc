@@ -47,6 +47,32 @@ Committed read_committed(const wire::OffsetFetchResponse& answer, std::string_vi
   return all;
 }
 
+StartsRequest ask_starts(std::span<const std::string> groups) {
+  StartsRequest request;
+  for (const std::string& group : groups)
+    request.groups.push_back({.group_id = group, .topics = std::nullopt});
+  return request;
+}
+
+Committed read_starts(const wire::DescribeShareGroupOffsetsResponse& answer) {
+  Committed all{.offsets = {}, .refused = {}, .is_share = true};
+  for (const auto& group : answer.groups) {
+    if (group.error_code != wire::ErrorCode::kNone)
+      all.refused.emplace_back(group.group_id, group.error_code);
+    for (const auto& topic : group.topics) {
+      for (const auto& one : topic.partitions) {
+        if (one.error_code != wire::ErrorCode::kNone) {
+          all.refused.emplace_back(group.group_id, one.error_code);
+        } else if (one.start_offset >= 0) {
+          all.offsets.push_back(
+              {group.group_id, topic.topic_name, one.partition_index, one.start_offset, {}});
+        }
+      }
+    }
+  }
+  return all;
+}
+
 const SourceOffset& GroupOffset::least() const {
   return *std::ranges::min_element(sources, {}, &SourceOffset::here);
 }
@@ -110,6 +136,7 @@ std::vector<GroupOffset> GroupOffsets::take(const Committed& at_source, const Li
     for (const Feed& feed : feeds->second) {
       GroupOffset& offset = found[{std::string(one.group), feed.into, feed.into_partition}];
       offset.group = one.group;
+      offset.is_share = at_source.is_share;
       offset.sources.push_back({feed, one.offset, std::string(one.metadata)});
     }
   }
@@ -143,9 +170,10 @@ bool GroupOffsets::has_moved(const GroupOffset& offset) {
   return false;
 }
 
+// A share group's offset does not expire. To set it again would erase what the group has finished behind it.
 bool GroupOffsets::is_due(const GroupOffset& offset, Offset committed) const {
   const Offset here = offset.here();
-  if (here >= committed) return here > committed || refreshes_;
+  if (here >= committed) return here > committed || (refreshes_ && !offset.is_share);
   const auto known = known_.find(key_of(offset));
   if (known == known_.end() || known->second.here != committed) return false;
   return offset.limit < committed ||

@@ -99,6 +99,22 @@ TEST_F(GroupOffsetsTest, GroupThatHasGone_IsForgotten) {
   EXPECT_THAT(take({at(0, 10)}), SizeIs(1));
 }
 
+TEST_F(GroupOffsetsTest, StartOffsetOfAShareGroup_IsNotRefreshed) {
+  wire::DescribeShareGroupOffsetsResponse answer;
+  answer.groups.push_back({.group_id = "g", .topics = {{.topic_name = "bids"}}});
+  answer.groups[0].topics[0].partitions = {
+      {.partition_index = 0, .start_offset = 10},
+      {.partition_index = 1, .start_offset = -1},
+      {.partition_index = 2, .error_code = wire::ErrorCode::kCoordinatorNotAvailable}};
+  const Committed starts = read_starts(answer);
+  EXPECT_THAT(starts.offsets, SizeIs(1));
+  EXPECT_THAT(starts.refused, SizeIs(1));
+  offsets_.begin_round(true);
+  const GroupOffset offset = translated(offsets_.take(starts).at(0), 10);
+  EXPECT_TRUE(offsets_.is_due(offset, 9));
+  EXPECT_FALSE(offsets_.is_due(offset, 10));
+}
+
 TEST(CommittedTest, AnswersOfAllVersions_SayTheSame) {
   const std::vector<std::string> groups = {"a", "b"};
   const auto request = ask_committed(groups);

@@ -25,6 +25,17 @@ TEST(EndHistory, OfAWeek_StaysSmallAndTellsAgesRoughly) {
   }
 }
 
+TEST(PartitionLag, WhatAShareGroupHasFinished_IsNeitherLagNorLost) {
+  PartitionLag lag;
+  lag_after_round(lag, 10, {0, 0, 100}, 0);
+  EXPECT_EQ(lag.lag_of(10, 0, 30)->records, 60);
+  EXPECT_EQ(lag.lag_of(10, 0, 95)->records, 0);
+  lag_after_round(lag, 10, {50, 50, 100}, 1000);
+  EXPECT_EQ(lag.lag_of(10, 1000, 30)->records, 50);
+  EXPECT_EQ(lag.lag_of(10, 1000, 30)->deleted, 10);
+  EXPECT_EQ(lag.lag_of(10, 1000, 90)->deleted, 0);
+}
+
 TEST(PartitionLag, RecordAfterAnIdleDay_IsYoung) {
   PartitionLag lag;
   lag_after_round(lag, 5, {0, 0, 5}, 0);
