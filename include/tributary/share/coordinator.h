@@ -18,7 +18,8 @@ struct CoordinatorConfig {
   int32_t updates_per_snapshot = 500;
   std::chrono::milliseconds write_timeout{5'000};
   std::chrono::milliseconds prune_interval{300'000};
-  int64_t most_spare_records = 10'000;  // in the log, besides a few for each key
+  std::optional<std::chrono::milliseconds> refresh_interval = {};  // even idle states are written again then
+  int64_t most_spare_records = 10'000;                             // in the log, besides a few for each key
   size_t most_waiting_commands = 10'000;
 };
 

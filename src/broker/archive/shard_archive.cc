@@ -138,15 +138,18 @@ void ShardArchive::update_tiering(const replica::Partition& partition, bool is_c
   }
 }
 
-// Archived records cannot be decoded without their schemas.
+// Archived records cannot be decoded without their schemas. The offsets of share groups go with those of
+// others.
 bool ShardArchive::is_backed_up(const std::string& topic) const {
+  if (topic == control::kShareStateTopic && is_backed_up(std::string(kOffsetsTopic))) return true;
   const bool has_any = !stored_.is_empty() || !hourly_.is_empty();
   return stored_.has(topic) || hourly_.has(topic) ||
          (has_any && shard_.node().schemas.known != nullptr && wire::holds_schemas(topic));
 }
 
 bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfig& config) const {
-  if ((control::is_internal_topic(topic) && topic != kOffsetsTopic) || topic == archive::kOffsetsCopy ||
+  const bool has_offsets = topic == kOffsetsTopic || topic == control::kShareStateTopic;
+  if ((control::is_internal_topic(topic) && !has_offsets) || topic == archive::kOffsetsCopy ||
       topic.starts_with(link::kSideTopicPrefix))
     return false;
   return (config.remote_storage && !config.remote_copy_disabled) || is_backed_up(topic);

@@ -1,6 +1,8 @@
 #include "share_state/shard_share_states.h"
 
 #include "share_state/state_request.h"
+#include "tributary/archive/offsets_copy.h"
+#include "tributary/config/archive_store.h"
 #include "tributary/security/rule_text.h"
 
 namespace tributary::broker {
@@ -13,7 +15,10 @@ share::CoordinatorConfig share_coordinator_config(const config::Values& values) 
   using std::chrono::milliseconds;
   return {.updates_per_snapshot = values.get_int("share.coordinator.snapshot.update.records.per.snapshot"),
           .write_timeout = milliseconds(values.get_int("share.coordinator.write.timeout.ms")),
-          .prune_interval = milliseconds(values.get_int("share.coordinator.state.topic.prune.interval.ms"))};
+          .prune_interval = milliseconds(values.get_int("share.coordinator.state.topic.prune.interval.ms")),
+          .refresh_interval = config::archive_store_kind(values).empty()
+                                  ? std::nullopt
+                                  : std::optional<milliseconds>(archive::kShareStateRefresh)};
 }
 
 // True if a topic was deleted, or the image may be the first one that shows a coordinator's election.

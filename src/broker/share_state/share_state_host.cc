@@ -61,10 +61,10 @@ void ShareStateHost::prune(Offset before) {
   });
 }
 
-// The view must not miss a tombstone. What stays now goes in the next round.
+// The view must not miss a tombstone, and the archive no record. What stays now goes in the next round.
 void ShareStateHost::move_start(Offset before, const Status& synced) {
   if (!coordinator_ || !synced) return;
-  const Offset start = std::min(before, feed().applied() + 1);
+  const Offset start = std::min({before, feed().applied() + 1, log_partition().retention_end()});
   const wire::ErrorCode error = log_partition().delete_records_before(start);
   if (error == wire::ErrorCode::kNone)
     return spdlog::debug("pruned __share_group_state-{} up to offset {}", partition(), start);

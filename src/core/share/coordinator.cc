@@ -42,7 +42,9 @@ class Coordinator::Impl : public std::enable_shared_from_this<Impl> {
     if (round_) return;
     const int64_t spare = environment_.high_watermark() - pruned_to_ - table_.size();
     if (spare > config_.most_spare_records + kSpareForEachKey * table_.size()) return begin_round();
-    if (spare > 0) begin_round_later();
+    if (spare > 0) return begin_round_later();
+    if (config_.refresh_interval && table_.size() > 0 && !refresh_)
+      refresh_ = environment_.after(*config_.refresh_interval, [this] { begin_round(); });
   }
 
  private:
@@ -134,6 +136,7 @@ class Coordinator::Impl : public std::enable_shared_from_this<Impl> {
   void begin_round() {
     round_ = Round{environment_.high_watermark(), Key{}};
     next_round_.reset();
+    refresh_.reset();
     wake();
   }
 
@@ -158,7 +161,7 @@ class Coordinator::Impl : public std::enable_shared_from_this<Impl> {
 
   Offset pruned_to_;
   std::optional<Round> round_;
-  std::unique_ptr<coordinator::Timer> next_round_;
+  std::unique_ptr<coordinator::Timer> next_round_, refresh_;
 };
 
 Coordinator::Coordinator(const CoordinatorConfig& config, CoordinatorEnvironment& environment,

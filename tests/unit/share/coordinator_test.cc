@@ -153,6 +153,18 @@ TEST_F(ShareCoordinator, Idle_PrunesOnce_AndThenHasNoTimer) {
   EXPECT_EQ(probe.keys.value(), 500);
 }
 
+TEST_F(ShareCoordinator, WithARefreshInterval_WritesIdleStatesAgain) {
+  config.refresh_interval = std::chrono::hours(1);
+  ask(Verb::kInitialize, from_zero);
+  for (int hour = 0; hour < 3; ++hour) {
+    const Offset before = log.high_watermark();
+    log.pass(*config.refresh_interval);
+    log.settle();
+    EXPECT_EQ(log.start, before);
+    EXPECT_EQ(log.high_watermark(), before + 1);
+  }
+}
+
 TEST_F(ShareCoordinator, Busy_KeepsItsLogShort) {
   config.most_spare_records = 20;
   ask(Verb::kInitialize, from_zero, 1);

@@ -1,5 +1,6 @@
 // The archive has the committed offsets as the records of __consumer_offsets. Each names its topic by id. It
-// holds for a topic here as far as that has the same records, and is committed as by any client.
+// holds for a topic here as far as that has the same records, and is committed as by any client. The same
+// goes for the start offsets of share groups.
 #include "archive/group_restore.h"
 
 #include <fmt/format.h>
@@ -91,11 +92,30 @@ class GroupRestorer {
  public:
   GroupRestorer(Session& session, GroupTopics topics) : session_(session), topics_(std::move(topics)) {}
 
-  Status restore(const std::string& group, const ArchivedOffsets::Group& archived) {
+  Status restore(const ReadOffsets& read, const std::function<bool(const std::string&)>& is_wanted) {
+    ArchivedStarts::TopicNames names;
+    for (const auto& [name, topic] : topics_)
+      for (const link::Ancestor& one : topic.lineage) names[one.topic_id] = name;
+    for (const auto& [group, archived] : read.offsets.groups())
+      if (is_wanted(group)) TRIBUTARY_TRY(restore_group(group, OffsetKind::kCommitted, archived));
+    for (const auto& [group, archived] : read.starts.groups(std::move(names)))
+      if (is_wanted(group)) TRIBUTARY_TRY(restore_group(group, OffsetKind::kShareStart, archived));
+    return {};
+  }
+
+  std::vector<RestoredOffset> restored;
+  LeftOut left_out;
+
+ private:
+  struct Found {
+    Offset offset, same_until;
+  };
+
+  Status restore_group(const std::string& group, OffsetKind kind, const ArchivedOffsets::Group& archived) {
     const auto is_here = [&](const auto& one) { return topics_.contains(one.first.first); };
     CommittedOffsets committed;
     if (std::ranges::any_of(archived, is_here)) {
-      TRIBUTARY_ASSIGN(committed, committed_offsets(session_.cluster(), group, OffsetKind::kCommitted));
+      TRIBUTARY_ASSIGN(committed, committed_offsets(session_.cluster(), group, kind));
     }
     Positions missing;
     for (const auto& [id, commits] : archived) {
@@ -108,16 +128,8 @@ class GroupRestorer {
       TRIBUTARY_ASSIGN(const auto offset, offset_here(group, id, commits));
       if (offset) missing[id] = *offset;
     }
-    return missing.empty() ? Status{} : commit(group, missing);
+    return missing.empty() ? Status{} : commit(group, kind, missing);
   }
-
-  std::vector<RestoredOffset> restored;
-  LeftOut left_out;
-
- private:
-  struct Found {
-    Offset offset, same_until;
-  };
 
   // Some versions of Apache Kafka store no topic id. Such a commit counts if no other topic can be meant.
   Result<bool> is_of(const link::Ancestor& ancestor, const ArchivedOffsets::Commit& commit) {
@@ -187,13 +199,12 @@ class GroupRestorer {
     return std::max(std::min(found->offset, last), start.offset);
   }
 
-  Status commit(const std::string& group, const Positions& offsets) {
-    TRIBUTARY_ASSIGN(const auto codes,
-                     commit_offsets(session_.cluster(), group, OffsetKind::kCommitted, offsets));
+  Status commit(const std::string& group, OffsetKind kind, const Positions& offsets) {
+    TRIBUTARY_ASSIGN(const auto codes, commit_offsets(session_.cluster(), group, kind, offsets));
     for (const auto& [id, offset] : offsets) {
       const wire::ErrorCode code = codes.at(id);
       const std::string advice =
-          code == wire::ErrorCode::kUnknownMemberId
+          code == wire::ErrorCode::kUnknownMemberId || code == wire::ErrorCode::kNonEmptyGroup
               ? fmt::format("the group has members. Stop them, and give it offset {} with 'group seek'",
                             offset)
               : "";
@@ -264,8 +275,7 @@ Result<std::optional<std::vector<RestoredOffset>>> group_restore(Session& sessio
     return fail(Errc::kNotFound,
                 "the archive has no offsets that were committed in this span; try an earlier --since");
   GroupRestorer restorer(session, std::move(topics));
-  for (const auto& [group, archived] : read->offsets.groups())
-    if (wanted.match(group)) TRIBUTARY_TRY(restorer.restore(group, archived));
+  TRIBUTARY_TRY(restorer.restore(*read, [&](const std::string& group) { return wanted.match(group); }));
   session.report.begin_footnotes();
   report_left_out(session, options, restorer.left_out, !restorer.restored.empty());
   return std::move(restorer.restored);
@@ -298,8 +308,7 @@ Status restore_groups(Session& session, const ArchiveSource& source, std::span<c
   if (!read) return fail(Errc::kUnsupported, "cannot read the offsets of consumer groups");
   if (read->has_gaps) session.report.note("because of the gaps, groups may lack offsets or have older ones");
   GroupRestorer restorer(session, std::move(topics));
-  for (const auto& [group, archived] : read->offsets.groups())
-    TRIBUTARY_TRY(restorer.restore(group, archived));
+  TRIBUTARY_TRY(restorer.restore(*read, [](const std::string&) { return true; }));
   if (const auto& ahead = restorer.left_out.groups_ahead; !ahead.empty())
     session.report.note(fmt::format(
         "these groups keep the later offsets that they have committed here: {}. If their consumers ran "

@@ -1,8 +1,10 @@
-// An archived __consumer_offsets is restored into a topic with another name, and read from there.
+// An archived log of offsets is restored into a topic with another name, and read from there.
 #include "archive/offset_logs.h"
 
 #include "archive/restore_wait.h"
 #include "archive/restores.h"
+#include "tributary/archive/offsets_copy.h"
+#include "tributary/control/image.h"
 #include "tributary/ops/batches.h"
 #include "tributary/ops/links.h"
 #include "tributary/ops/topic_verbs.h"
@@ -10,9 +12,22 @@
 namespace tributary::ops {
 namespace {
 
-constexpr TimestampMs kOffsetsExpireMs = 7 * 24 * 3'600'000;
+struct OffsetsTopic {
+  std::string_view name;
+  std::chrono::milliseconds span;  // has all offsets that count
+  void (*begin_log)(ReadOffsets&);
+  Status (*take)(ReadOffsets&, const wire::BatchView&);
+};
+constexpr OffsetsTopic kOffsetsTopics[] = {
+    {kGroupOffsetsTopic, std::chrono::days(7), [](ReadOffsets& read) { read.offsets.begin_log(); },
+     [](ReadOffsets& read, const wire::BatchView& batch) {
+       return read.offsets.take(batch).and_then([&] { return read.starts.take_groups(batch); });
+     }},
+    {control::kShareStateTopic, 6 * archive::kShareStateRefresh, [](ReadOffsets&) {},
+     [](ReadOffsets& read, const wire::BatchView& batch) { return read.starts.take_states(batch); }}};
 
-Status read_offsets_topic(Cluster& cluster, const Metadata& log, TimestampMs since, ReadOffsets& read) {
+Status read_offsets_topic(Cluster& cluster, const OffsetsTopic& kind, const Metadata& log, TimestampMs since,
+                          ReadOffsets& read) {
   TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(cluster, log, kEarliest));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(cluster, log, kLatest));
   const TopicInfo& topic = log.topics.front();
@@ -27,7 +42,7 @@ Status read_offsets_topic(Cluster& cluster, const Metadata& log, TimestampMs sin
                                [&](const wire::BatchView& batch) {
                                  if (batch.max_timestamp() < since) return Status{};
                                  read.has_records = true;
-                                 return read.offsets.take(batch);
+                                 return kind.take(read, batch);
                                }));
   }
   return {};
@@ -51,19 +66,19 @@ Status delete_offsets_copy(Session& session, const std::string& name) {
 }
 
 // `log` is the archive's entry for it. Returns false if a broker has refused.
-Result<bool> read_archived_log(Session& session, const OffsetLogs& logs, const std::string& cluster,
-                               const StoredTopic& log, ReadOffsets& read) {
+Result<bool> read_archived_log(Session& session, const OffsetLogs& logs, const OffsetsTopic& kind,
+                               const std::string& cluster, const StoredTopic& log, ReadOffsets& read) {
   const TimestampMs last = log.stored_until;
   if (last == 0) return true;
   const TimestampMs end = std::min({logs.end, session.now(), last > 0 ? last : INT64_MAX});
   const ArchiveSource source{
-      .cluster = cluster, .from = logs.since.value_or(end - kOffsetsExpireMs), .names_namesakes = false};
+      .cluster = cluster, .from = logs.since.value_or(end - kind.span.count()), .names_namesakes = false};
   RestoreOptions copy;
   copy.topic_id = log.id;
   copy.into = logs.copy;
   copy.configs = {"cleanup.policy=delete", "retention.ms=-1"};
   TRIBUTARY_TRY(delete_offsets_copy(session, logs.copy));
-  TRIBUTARY_ASSIGN(auto order, plan_restore(session, copy, source, kGroupOffsetsTopic));
+  TRIBUTARY_ASSIGN(auto order, plan_restore(session, copy, source, std::string(kind.name)));
   if (!order) return false;
   order->archived.open_ends.clear();  // it was not deleted, but lost with its cluster
   report_findings(session.report, order->archived);
@@ -74,10 +89,35 @@ Result<bool> read_archived_log(Session& session, const OffsetLogs& logs, const s
                                       logs.is_patient ? Deadline::max() : session.cluster().deadline()));
     TRIBUTARY_TRY(count_restored(session, *order));
     TRIBUTARY_ASSIGN(const Metadata restored, session.cluster().metadata(std::vector{logs.copy}));
-    TRIBUTARY_TRY(read_offsets_topic(session.cluster(), restored, 0, read));
+    TRIBUTARY_TRY(read_offsets_topic(session.cluster(), kind, restored, 0, read));
     TRIBUTARY_TRY(delete_offsets_copy(session, logs.copy));
   }
   read.has_gaps |= !order->archived.gaps.empty();
+  return true;
+}
+
+// Returns false if a broker has refused.
+Result<bool> read_logs_of(Session& session, const OffsetLogs& logs, const OffsetsTopic& kind,
+                          ReadOffsets& read) {
+  const std::string name(kind.name);
+  std::string last_id;
+  for (const std::string& cluster : logs.clusters) {
+    TRIBUTARY_ASSIGN(const auto found,
+                     read_archive_contents<StoredTopic>(session, fmt::format("{}/{}", cluster, name)));
+    for (const StoredTopic& log : found) {
+      read.is_archived = true;
+      kind.begin_log(read);
+      last_id = log.id;
+      TRIBUTARY_ASSIGN(const bool is_read, read_archived_log(session, logs, kind, cluster, log, read));
+      if (!is_read) return false;
+    }
+  }
+  if (!logs.with_own_log) return true;
+  TRIBUTARY_ASSIGN(const Metadata own, session.cluster().metadata(std::vector{name}));
+  const TopicInfo* topic = own.find(name);
+  if (topic == nullptr || topic->error != wire::ErrorCode::kNone) return true;
+  if (topic->id.to_string() != last_id) kind.begin_log(read);
+  TRIBUTARY_TRY(read_offsets_topic(session.cluster(), kind, own, logs.since.value_or(0), read));
   return true;
 }
 
@@ -85,25 +125,10 @@ Result<bool> read_archived_log(Session& session, const OffsetLogs& logs, const s
 
 Result<std::optional<ReadOffsets>> read_offset_logs(Session& session, const OffsetLogs& logs) {
   ReadOffsets read;
-  std::string last_id;
-  for (const std::string& cluster : logs.clusters) {
-    TRIBUTARY_ASSIGN(const auto found, read_archive_contents<StoredTopic>(
-                                           session, fmt::format("{}/{}", cluster, kGroupOffsetsTopic)));
-    for (const StoredTopic& log : found) {
-      read.is_archived = true;
-      read.offsets.begin_log();
-      last_id = log.id;
-      TRIBUTARY_ASSIGN(const bool is_read, read_archived_log(session, logs, cluster, log, read));
-      if (!is_read) return std::nullopt;
-    }
+  for (const OffsetsTopic& kind : kOffsetsTopics) {
+    TRIBUTARY_ASSIGN(const bool is_read, read_logs_of(session, logs, kind, read));
+    if (!is_read) return std::nullopt;
   }
-  if (!logs.with_own_log) return read;
-  TRIBUTARY_ASSIGN(const Metadata own,
-                   session.cluster().metadata(std::vector<std::string>{kGroupOffsetsTopic}));
-  const TopicInfo* topic = own.find(kGroupOffsetsTopic);
-  if (topic == nullptr || topic->error != wire::ErrorCode::kNone) return read;
-  if (topic->id.to_string() != last_id) read.offsets.begin_log();
-  TRIBUTARY_TRY(read_offsets_topic(session.cluster(), own, logs.since.value_or(0), read));
   return read;
 }
 

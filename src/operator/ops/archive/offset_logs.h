@@ -1,21 +1,24 @@
 // Reads what groups have committed: in the archive's copies of __consumer_offsets, and in this cluster's own.
+// The same for the start offsets of share groups, in __share_group_state.
 #pragma once
-#include "archive/archived_offsets.h"
+#include "archive/archived_starts.h"
 
 namespace tributary::ops {
 
 inline constexpr const char* kGroupOffsetsTopic = "__consumer_offsets";
 
 struct OffsetLogs {
-  std::vector<std::string> clusters;      // whose archives are read, the oldest first
-  bool with_own_log = false;              // it has the commits that are not archived yet
-  std::optional<TimestampMs> since = {};  // null: seven days before `end`, or before the last record of a log
+  std::vector<std::string> clusters;  // whose archives are read, the oldest first
+  bool with_own_log = false;          // it has the commits that are not archived yet
+  std::optional<TimestampMs> since =
+      {};  // null: a usual span before `end`, or before the last record of a log
   TimestampMs end = INT64_MAX;
   std::string copy = {};    // the name of the temporary topic
   bool is_patient = false;  // waits longer than the session's timeout
 };
 struct ReadOffsets {
   ArchivedOffsets offsets;
+  ArchivedStarts starts;
   bool is_archived = false;  // one of the clusters has archived offsets at all
   bool has_records = false;  // in the span, or in the own log
   bool has_gaps = false;

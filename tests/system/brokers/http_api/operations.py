@@ -88,6 +88,11 @@ def groups(cluster: Cluster) -> None:
     api.change(f"DELETE groups/-/offsets{by_query}", offsets, topics=["old"])
     api.change(f"DELETE groups/-{by_query}", api.watch("groups", "group"))
     api.refuses(404, "", "GET groups/-", name=name)
+    api.change("POST groups/workers/seek", api.watch("groups", "type"), to="start", topics=["orders"], share=True)
+    assert [api.read("groups/workers")[field] for field in ("type", "total_lag")] == ["share", 80]
+    settings = api.watch("groups/workers/settings", "value")
+    api.change("PATCH groups/workers/settings", settings, set=["share.auto.offset.reset=earliest"])
+    assert "earliest" in settings()
 
 
 def schemas(cluster: Cluster) -> None:

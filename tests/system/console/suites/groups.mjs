@@ -36,6 +36,16 @@ export const tests = {
     await shows(region(page, "Lag in records"), /Now\s*0/);
   },
 
+  async "shows a share group with its start offsets and settings"({ cluster, open }) {
+    await cluster.tool("group", "seek", "workers", "--share", "--topics", "orders", "--to-offset", 30);
+    await cluster.tool("config", "set", "--group", "workers", "share.auto.offset.reset=earliest");
+    const page = await open(cluster.url("groups/workers"));
+    await becomes(() => column(table(page, "Offsets"), "Start offset"), ["30"]);
+    await shows(region(page, "Lag in records"), /Now\s*70/);
+    await page.goto(cluster.url("groups/workers/settings?changed=true"));
+    await shows(table(page, "Settings"), "share.auto.offset.reset", "earliest", "This group");
+  },
+
   async "sorts groups by their lag, the worst first"({ cluster, open }) {
     for (const [name, offset] of Object.entries({ a: 50, b: 0, c: 91 }))
       await commit(cluster, `sorted-${name}`, offset);
