@@ -30,7 +30,7 @@ run: broker    ## build, start one broker with config/laptop.yaml, data in ./dat
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
 	@examples/three-brokers
 
-demo: $(or $(NAME),regions)-demo    ## show it with real records; NAME is regions (the default), secure, streams, archive or platform; OPTIONS=--stay
+demo: $(or $(NAME),regions)-demo    ## show it with real records; NAME is regions (the default), secure, streams, queue, archive or platform; OPTIONS=--stay
 
 regions-demo: programs
 	@examples/regions-demo $(OPTIONS)
@@ -40,6 +40,9 @@ secure-demo: programs
 
 streams-demo: programs java
 	@examples/streams-demo $(OPTIONS)
+
+queue-demo: programs java
+	@examples/queue-demo $(OPTIONS)
 
 archive-demo: programs
 	@.ci/install store
@@ -51,7 +54,7 @@ platform-demo: programs
 	@build/python/bin/python tests/system/platform/run $(OPTIONS)
 
 %-demo:
-	@echo "There is no demo $*. NAME is regions, secure, streams, archive or platform." >&2; exit 2
+	@echo "There is no demo $*. NAME is regions, secure, streams, queue, archive or platform." >&2; exit 2
 
 ## Build and install
 
@@ -170,5 +173,5 @@ wan: build
 	@tests/interop/kafka/links --seconds 300
 
 .PHONY: help run cluster demo programs broker build install package image clean check test lint format suite bench tools program-tools bench-tools java
-.PHONY: regions-demo secure-demo streams-demo archive-demo platform-demo
+.PHONY: regions-demo secure-demo streams-demo queue-demo archive-demo platform-demo
 .PHONY: $(AFTER_BUILD) $(AFTER_PROGRAMS) asan tsan platform sim fuzz bad-days fault mixed wan
