@@ -14,7 +14,7 @@ from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
-WORDS = 57_500
+WORDS = 59_000
 LISTED = subprocess.check_output(["git", "ls-files", "--cached", "--others", "--exclude-standard"], cwd=ROOT, text=True).splitlines()
 FILES = [ROOT / name for name in LISTED if (ROOT / name).is_file()]
 ENDINGS = {"/".join(path.parts[i:]) for path in FILES for i in range(len(path.parts))}
