@@ -320,7 +320,7 @@ groups:
             Consumers with read_committed get no later records. tributary txn list -t {{ $labels.topic }} names the
             transactional id, and tributary txn abort ends the transaction
       - alert: ConsumerGroupBehind
-        expr: tributary_consumergroup_lag_seconds{consumergroup!~"console-consumer-.*"} > 900
+        expr: tributary_consumergroup_lag_seconds{consumergroup!~"console-consumer-.*|console-share-consumer"} > 900
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -328,7 +328,7 @@ groups:
           description: "tributary group describe shows its members and partitions. Delete the group if nobody uses it any more"
       # It looks back, because a running consumer soon commits a later offset.
       - alert: ConsumerLostRecords
-        expr: max_over_time(tributary_consumergroup_deleted_unread_offsets{consumergroup!~"console-consumer-.*"}[10m]) > 0
+        expr: max_over_time(tributary_consumergroup_deleted_unread_offsets{consumergroup!~"console-consumer-.*|console-share-consumer"}[10m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} offsets of {{ $labels.topic }} were deleted before group {{ $labels.consumergroup }} has read them"
