@@ -31,8 +31,11 @@ export function isDone(link: Link): boolean {
   return pairs.size >= replay.offsets.length * (spreads ? (replay.into_partitions ?? 1) : 1);
 }
 
-export const isPromoted = ({ state, partitions }: Link) =>
-  state === "running" && partitions.length > 0 && partitions.every((one) => one.state === "promoted");
+/** A link goes on copying schemas when its topics are promoted. */
+export function isPromoted({ state, partitions }: Link): boolean {
+  const ofRecords = partitions.filter(({ topic }) => !topic.startsWith("_schemas."));
+  return state === "running" && ofRecords.length > 0 && ofRecords.every((one) => one.state === "promoted");
+}
 
 /** Null if it is unknown for one of the partitions. */
 export function lagOf(partitions: LinkPartition[]): number | null {
