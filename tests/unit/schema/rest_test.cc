@@ -67,6 +67,16 @@ TEST_F(RestTest, BadRequests_AreRefusedWithTheCause) {
   EXPECT_TRUE(call.log.empty());
 }
 
+TEST_F(RestTest, ListOfLargeSchemas_ComesInPages) {
+  const Json large{
+      {"schema",
+       json_text(Json{{"type", "fixed"}, {"name", "F"}, {"size", 1}, {"doc", std::string(1'000'000, 'x')}})}};
+  for (int i = 0; i < 34; ++i) ASSERT_EQ(call.add("s" + std::to_string(i), large), 1);
+  call("GET /schemas");
+  EXPECT_TRUE(says("ask with limit=33")) << call.message;
+  EXPECT_EQ(call("GET /schemas?limit=33&offset=33").size(), 1);
+}
+
 TEST_F(RestTest, EachLevel_ChecksItsDirectionsAndVersions) {
   set_level("NONE");
   for (const Json& body : {record_with({"a"}), record_with({"a?", "b?"})}) call.add("s", body);

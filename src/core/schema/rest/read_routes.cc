@@ -6,7 +6,7 @@
 namespace tributary::schema::rest {
 namespace {
 
-constexpr size_t kMostListedSchemas = 1000, kMostUsesOfId = 100'000;
+constexpr size_t kMostListedSchemas = 1000, kMostListedBytes = 32 << 20, kMostUsesOfId = 100'000;
 constexpr std::string_view kAnyContext = ":*:";
 
 Answer<VersionPtr> named_version(const Exchange& exchange) {
@@ -104,8 +104,12 @@ Answer<Json> list_schemas(Exchange& exchange) {
                versions.end());
   }
   Json shown = Json::array();
+  size_t bytes = 0;
   for (auto [i, end] = exchange.page(all.size(), kMostListedSchemas); i < end; ++i) {
     REST_ASSIGN(Json version, exchange.show_version(*all[i]));
+    if ((bytes += version["schema"].get_ref<const std::string&>().size()) > kMostListedBytes)
+      return refuse(kTooLarge, "These schemas have more than {} bytes; ask with limit={} and an offset",
+                    kMostListedBytes, shown.size());
     shown.push_back(std::move(version));
   }
   return shown;
