@@ -6,6 +6,7 @@
 
 #include "tributary/config/setting.h"
 #include "tributary/control/access_rules.h"
+#include "tributary/control/group_settings.h"
 #include "tributary/control/log_ends.h"
 #include "tributary/link/definition.h"
 #include "tributary/security/rule_text.h"
@@ -44,6 +45,8 @@ auto index_by(const Items& items, KeyOf key_of) {
 bool may_show(ResourceType type, std::string_view name) {
   if (type == ResourceType::kBrokerLogger || type == ResourceType::kClientMetrics) return true;
   if (type == ResourceType::kTopic) return config::find_topic_setting(name) != nullptr;
+  if (type == ResourceType::kGroup)
+    return std::ranges::count(control::group_settings(), name, &control::GroupSetting::name) > 0;
   const config::Setting* setting = config::find_setting(name);
   return setting != nullptr && !setting->secret();
 }
