@@ -22,16 +22,19 @@ void find_time_in_log(Shard& shard, const Uuid& topic, int32_t index, TimestampM
   const Offset end = partition->high_watermark();
   auto lookup = partition->log().plan_timestamp_lookup(time, end);
   if (!lookup) return done(tl::unexpected(lookup.error()));
-  net::post(shard.node().disk_pool, [&shard, end, lookup = std::move(*lookup), done = std::move(done)]() mutable {
-    auto start = lookup.execute(storage::ReadMode::kBlocking).map([&](const storage::OffsetAndTimestamp& found) {
-      return found.offset < 0 ? end : std::min(found.offset, end);
-    });
-    shard.post([start = std::move(start), done = std::move(done)] { done(start); });
-  });
+  net::post(
+      shard.node().disk_pool, [&shard, end, lookup = std::move(*lookup), done = std::move(done)]() mutable {
+        auto start =
+            lookup.execute(storage::ReadMode::kBlocking).map([&](const storage::OffsetAndTimestamp& found) {
+              return found.offset < 0 ? end : std::min(found.offset, end);
+            });
+        shard.post([start = std::move(start), done = std::move(done)] { done(start); });
+      });
 }
 
 }  // namespace
 
+// As in Kafka, members acquire the markers of transactions, and acknowledge them as gaps.
 std::vector<share::LogBatch> ShareRecords::batches() const {
   std::vector<share::LogBatch> all;
   std::map<ProducerId, Offset> aborted_until;  // of the transactions that have begun
@@ -39,10 +42,12 @@ std::vector<share::LogBatch> ShareRecords::batches() const {
   for_each_share_batch(bytes, [&](const wire::BatchView& batch) {
     for (; next != aborted.end() && next->first_offset <= batch.last_offset(); ++next)
       aborted_until[next->producer_id] = next->last_offset;
-    const auto found = batch.is_transactional() ? aborted_until.find(batch.producer_id()) : aborted_until.end();
+    const auto found =
+        batch.is_transactional() ? aborted_until.find(batch.producer_id()) : aborted_until.end();
     const bool is_aborted = found != aborted_until.end() && batch.base_offset() <= found->second;
-    all.push_back({batch.base_offset(), batch.last_offset(),
-                   is_aborted || batch.is_control() || batch.record_count() == 0});
+    all.push_back(
+        {batch.base_offset(), batch.last_offset(),
+         batch.record_count() == 0 || (batch.is_control() ? !batch.is_transactional() : is_aborted)});
   });
   return all;
 }
@@ -64,7 +69,8 @@ Result<SharePlan> plan_share_read(Shard& shard, const replica::Partition& partit
   }
   OldRecords& archive = shard.archive().old_records();
   if (!archive.has_some(partition, kShareReach)) return SharePlan{{}, log.start_offset()};
-  TRIBUTARY_ASSIGN(OldRecords::Read old, archive.plan_read(partition, kShareReach, std::nullopt, request, loaded));
+  TRIBUTARY_ASSIGN(OldRecords::Read old,
+                   archive.plan_read(partition, kShareReach, std::nullopt, request, loaded));
   return old.hole ? SharePlan{{}, old.hole->offsets.until} : SharePlan{std::move(old.plan)};
 }
 

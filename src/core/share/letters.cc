@@ -9,10 +9,12 @@ namespace {
 constexpr size_t kFullLetterBatch = 256 << 10;
 constexpr std::string_view kLetterPrefix = "__dlq.errors.";
 
-// Finds records by ascending offsets. A batch that cannot be decoded has none: it may be why its records failed.
+// Finds records by ascending offsets. A batch that cannot be decoded has none: it may be why its records
+// failed.
 class OriginalFinder {
  public:
-  explicit OriginalFinder(const Originals& originals) : rest_(originals.batches), limit_(originals.inflated_limit) {}
+  explicit OriginalFinder(const Originals& originals)
+      : rest_(originals.batches), limit_(originals.inflated_limit) {}
 
   const wire::RecordView* find(Offset offset) {
     while (offset > last_ && next_batch(offset)) {
@@ -28,7 +30,9 @@ class OriginalFinder {
     rest_ = rest_.subspan(batch->size());
     base_ = batch->base_offset();
     last_ = batch->last_offset();
-    const ByteView plain = last_ < wanted ? ByteView() : wire::plain_records(*batch, scratch_, limit_).value_or(ByteView());
+    const ByteView plain = last_ < wanted || batch->is_control()
+                               ? ByteView()
+                               : wire::plain_records(*batch, scratch_, limit_).value_or(ByteView());
     records_ = {plain, plain.empty() ? 0 : batch->record_count()};
     record_ = records_.next();
     return true;
@@ -50,14 +54,16 @@ void add_letter(wire::BatchBuilder& batch, const LetterOrigin& origin, const Fai
   std::vector<wire::Header> headers;
   if (original != nullptr) headers = wire::decode_headers(*original).value_or(headers);
   std::erase_if(headers, [](const wire::Header& own) { return own.key.starts_with(kLetterPrefix); });
-  headers.insert(headers.end(),
-                 {{"__dlq.errors.topic", as_bytes(origin.topic)},
-                  {"__dlq.errors.partition", as_bytes(partition)},
-                  {"__dlq.errors.offset", as_bytes(place)},
-                  {"__dlq.errors.group", as_bytes(origin.group)},
-                  {"__dlq.errors.delivery.count", as_bytes(deliveries)},
-                  {"__dlq.errors.message",
-                   as_bytes(std::string_view(is_rejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."))}});
+  headers.insert(
+      headers.end(),
+      {{"__dlq.errors.topic", as_bytes(origin.topic)},
+       {"__dlq.errors.partition", as_bytes(partition)},
+       {"__dlq.errors.offset", as_bytes(place)},
+       {"__dlq.errors.group", as_bytes(origin.group)},
+       {"__dlq.errors.delivery.count", as_bytes(deliveries)},
+       {"__dlq.errors.message",
+        as_bytes(std::string_view(is_rejected ? "Offset rejected by client."
+                                              : "Offset delivery count exceeded the threshold."))}});
   batch.append(origin.now, original != nullptr ? original->key : std::nullopt,
                original != nullptr ? original->value : std::nullopt, headers);
 }
