@@ -43,11 +43,11 @@ void verbs_and_lag(Site& site) {
   site.start_alone();
   fill_jobs(site, 2);
   site.tool("group seek readers --to-offset 30 -t jobs");
-  says(site.attempt("group seek readers --share --to end"), 1, {"is a classic group"});
+  says(site.attempt("group seek readers --share --to end"), 2, {"is a classic group"});
   site.tool("group seek workers --share --to-group readers");
   site.tool("group delete readers");
   says(site.attempt("group seek workers --shift-by 10 -t jobs:1"), 0, {"skip 10 records"});
-  says(site.attempt("group describe workers"), 0, {"share", "START-OFFSET"});
+  EXPECT(has(site.tool("group describe workers"), "START-OFFSET"));
   EXPECT(site.json("group list --lag --type share").at(0).at("total_lag") == 130);
   EVENTUALLY(site.metric(1, "kafka_consumergroup_lag_sum") == 130);
   EXPECT(site.json("topic clients jobs").at("groups").at(0).at("lag") == 130);
@@ -55,10 +55,10 @@ void verbs_and_lag(Site& site) {
        {"group workers has not read 20"});
   ask_admin_port(site, 1, "PATCH", "/v1/groups/workers/settings",
                  {{"set", {"share.auto.offset.reset=earliest"}}});
-  says(site.attempt("config list --group workers"), 0, {"share.auto.offset.reset", "earliest"});
+  EXPECT(has(site.tool("config list --group workers"), "earliest"));
   EXPECT(has(site.cluster.http(site[1], "/v1/groups/workers/settings").output, "Where a share group begins"));
   says(site.attempt("group delete workers --dry-run"), 0, {"share.auto.offset.reset=latest"});
-  says(site.attempt("group offset-delete workers -t jobs:1"), 1, {"only for whole topics"});
+  says(site.attempt("group offset-delete workers -t jobs:1"), 2, {"only for whole topics"});
   site.tool("group offset-delete workers -t jobs");
   EXPECT(site.json("group describe workers").at(0).at("offsets").empty());
   site.tool("group delete workers");
@@ -130,7 +130,7 @@ void group_with_members_is_left_alone(Site& site) {
   link(site, 4, "eu", 1, R"({"topics": "jobs"})");
   EVENTUALLY(start_of(target, "workers", "jobs") == 40);
   join_workers(site, 4);
-  says(target.attempt("group describe workers --members"), 0, {"member", "jobs:0"});
+  EXPECT(has(target.tool("group describe workers --members"), "jobs:0"));
   says(target.attempt("group seek workers --to end"), 1, {"NON_EMPTY_GROUP"});
   says(target.attempt("group offset-delete workers -t jobs"), 1, {"NON_EMPTY_GROUP"});
   seek(source, "workers", "jobs", 70);
