@@ -142,6 +142,7 @@ def dead_letters(cluster: Cluster) -> None:
     assert {reason: one["count"] for reason, one in groups.items()} == {'no "price"': 2, "too late": 1}
     api.ask("POST replay", topic="dead", into=groups['no "price"']["topic"], filter=groups['no "price"']["filter"])
     cluster.expect_records("orders", [0, 2])
+    api.refuses(400, "copy.record.enable", "POST topics/orders/records", headers=headers)
 
 
 SCENARIOS = (searches_with_transactions, searches_after_compaction, records_stay_as_they_are, dead_letters)
