@@ -11,7 +11,7 @@ Offset SharePartition::readable_end() const {
 }
 
 std::optional<Offset> SharePartition::deliverable() const {
-  if (stored_start_ == share::kUndecided || is_reading_) return std::nullopt;
+  if (stored_start_ == share::kUndecided || may_be_outdated_ || is_reading_) return std::nullopt;
   const std::optional<Offset> next = window_->next_offset(terms());
   return next && *next < readable_end() ? next : std::nullopt;
 }

@@ -84,17 +84,20 @@ void SharePartition::start_decided(const Result<Offset>& start) {
 }
 
 // While the group was empty, somebody may have altered its offsets or deleted it. This object outlives that
-// if a member hangs with its connection open.
+// if a member hangs with its connection open. So delivery waits for the coordinator's word.
 void SharePartition::join(share::Holder holder) {
   if (std::ranges::find(users_, holder, &User::holder) != users_.end()) return;
   users_.push_back({holder});
   if (stored_start_ == share::kUndecided) return;
+  may_be_outdated_ = true;
   ask(share::Verb::kSummarize, {},
       if_alive([at_least = stored_start_](SharePartition& self, const share::Outcome& summary) {
         const share::State& state = summary.state;
         if (summary.error == wire::ErrorCode::kNone &&
             (state.state_epoch != self.state_epoch_ || state.start < at_least))
-          self.end(wire::ErrorCode::kNotLeaderOrFollower);
+          return self.end(wire::ErrorCode::kNotLeaderOrFollower);
+        self.may_be_outdated_ = false;
+        self.pass_on();
       }));
 }
 

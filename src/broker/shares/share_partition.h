@@ -1,5 +1,6 @@
-// One partition for one share group, on the shard that leads it. It gives a share::Window what that needs: its
-// stored state, records, a timer for locks, and dead letters. Callbacks never run within the call that got them.
+// One partition for one share group, on the shard that leads it. It gives a share::Window what that needs:
+// its stored state, records, a timer for locks, and dead letters. Callbacks never run within the call that
+// got them.
 #pragma once
 #include "shares/share_read.h"
 
@@ -97,6 +98,7 @@ class SharePartition final : public replica::ProgressObserver,
   int32_t state_epoch_ = 0;
   Offset stored_start_ = share::kUndecided;  // nothing is delivered before a start is stored
   std::optional<share::Window> window_;
+  bool may_be_outdated_ = false;  // see join()
 
   std::vector<User> users_;  // the one that has waited longest comes first
   replica::ProgressHook hook_;
