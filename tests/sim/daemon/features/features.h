@@ -10,6 +10,7 @@ Work run_producers(Day& day);  // and their topics
 Work run_classic_group(Day& day);
 Work run_consumer_group(Day& day);
 Work run_streams_group(Day& day);
+Work run_share_group(Day& day);
 Work run_odd_clients(Day& day);
 Work run_schemas(Day& day);
 Work run_readers(Day& day);

@@ -27,6 +27,7 @@ enum class Feature : uint8_t {
   kFlush,
   kOddClients,
   kSchemas,
+  kShareGroup,
   kDefaultTimes,  // retention and uploads every five minutes; otherwise every few seconds
   // These are chores, which the operator does while a fault happens.
   kReplays,
@@ -41,7 +42,7 @@ enum class Feature : uint8_t {
 inline constexpr auto kFeatureNames = std::to_array<std::string_view>(
     {"tls",           "idempotence", "transactions",  "classic-groups", "consumer-groups", "streams-groups",
      "compaction",    "retention",   "tiering",       "mirrors",        "gatherings",      "hourly-files",
-     "two-disks",     "no-node-ids", "moving-shards", "flush",          "odd-clients",     "schemas",
+     "two-disks",     "no-node-ids", "moving-shards", "flush",          "odd-clients",     "schemas", "share-group",
      "default-times", "replays",     "restores",      "moves",          "more-partitions", "topic-changes",
      "settings",      "console"});
 

@@ -1,17 +1,15 @@
 #include "world/replica.h"
 
 #include "tributary/wire/control_record.h"
-#include "tributary/wire/record_batch.h"
 #include "world/kafka.h"
 
 namespace tributary::sim::daemon {
-namespace {
 
 std::vector<Seen> records_of(const wire::BatchView& batch) {
   std::vector<uint8_t> scratch;
   const auto plain = wire::plain_records(batch, scratch, SIZE_MAX);
   if (!plain || !batch.crc_matches())
-    found("changed", "a replica has a damaged batch at offset {}", batch.base_offset());
+    found("changed", "the batch at offset {} is damaged", batch.base_offset());
   std::vector<Seen> all;
   for (wire::RecordIterator records(*plain, batch.record_count()); const auto record = records.next();) {
     Seen& seen = all.emplace_back(
@@ -24,8 +22,6 @@ std::vector<Seen> records_of(const wire::BatchView& batch) {
   }
   return all;
 }
-
-}  // namespace
 
 Replica read_replica(const Node& node, const Partition& partition, Offset from) {
   Replica replica;

@@ -1,5 +1,6 @@
 // Reads the log of a partition from the disk of a node, without asking the daemon.
 #pragma once
+#include "tributary/wire/record_batch.h"
 #include "world/ledger.h"
 
 namespace tributary::sim::daemon {
@@ -15,5 +16,6 @@ struct Replica {
 
 // It may leave out the batches before `from`.
 Replica read_replica(const Node& node, const Partition& partition, Offset from = 0);
+std::vector<Seen> records_of(const wire::BatchView& batch);
 
 }  // namespace tributary::sim::daemon

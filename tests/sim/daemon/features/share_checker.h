@@ -1,0 +1,55 @@
+// The promises of a share group. Its members tell it what they get, and what they acknowledge.
+#pragma once
+#include "world/day.h"
+#include "world/share_client.h"
+
+namespace tributary::sim::daemon {
+
+class ShareChecker {
+ public:
+  static constexpr Nanos kLock = 15 * kSecond;
+
+  ShareChecker(Ledger& ledger, int own_delivery_limit)
+      : delivery_limit(own_delivery_limit), ledger_(ledger) {}
+
+  // One request of a session.
+  struct Call {
+    uint64_t session = 0;
+    int32_t broker = -1;
+    std::map<Partition, int32_t> leader_epochs;  // as far as the member knows
+    Acks acks;
+    Nanos sent_at = os::now();
+  };
+  uint64_t new_session() { return ++sessions_; }
+  void sending(const Call& call);
+  void answered(const Call& call, const ShareAnswer& answer);
+  void add_dead_letter(const Seen& letter);
+
+  // Each committed record must be accepted, or be a dead letter.
+  Complaint check_finished(const Ends& ends) const;
+
+  const int delivery_limit;
+
+ private:
+  struct Event {
+    uint64_t session = 0;
+    int32_t broker = -1, leader_epoch = -1;
+    Nanos time = 0;
+  };
+  struct Course {
+    std::optional<Event> held, accepted;
+    int count = 0;
+    int accepts = 0;  // that may have taken effect
+  };
+  void acknowledged(const Call& call, const Partition& partition, ErrorCode error);
+  void delivered(const Call& call, const Delivery& delivery);
+
+  Ledger& ledger_;
+  uint64_t sessions_ = 0;
+  std::map<std::pair<Partition, Offset>, Course> courses_;
+  std::set<uint64_t> dead_letters_;  // ids of records
+  // By session. Another one has got its record, which is right only if it had ended.
+  std::map<uint64_t, std::pair<Nanos, std::string>> overtaken_;
+};
+
+}  // namespace tributary::sim::daemon
