@@ -1,4 +1,5 @@
-"""Faults of elections and links that the daemon never had, and that daemon_sim has to find. They have the form of ../switched_faults.py."""
+"""Faults of elections, links and share groups that the daemon never had, and that daemon_sim has to find.
+They have the form of ../switched_faults.py."""
 
 MADE_UP_FAULTS = [
     ("a leader is told of a smaller ISR than the controller has", "src/core/control/plans/alter_partition.cc",
@@ -51,4 +52,34 @@ MADE_UP_FAULTS = [
     ("what could not be written is not asked for again", "src/core/link/gather.cc",
      "for (const auto& [key, source] : sources_) put_back(*source);\n  } else",
      "for (const auto& [key, source] : sources_) if (!ON) put_back(*source);\n  } else"),
+    ("accepted records above the start offset are not stored", "src/core/share/window.cc",
+     "range.is_changed = has_changes_ = true;",
+     "range.is_changed = !ON || state != RecordState::kAcknowledged;\n  has_changes_ = true;"),
+    ("an acknowledgement is answered before it is stored", "src/broker/shares/share_partition.cc",
+     "in_next_write_.push_back(std::move(stored));",
+     "ON ? tell({std::move(stored)}, {}) : in_next_write_.push_back(std::move(stored));"),
+    ("a member acknowledges what another one holds", "src/core/share/window.cc",
+     "ranges_[at].holder != holder",
+     "(!ON && ranges_[at].holder != holder)"),
+    ("a member acquires what another one holds", "src/core/share/window.cc",
+     "if (ranges[at].state != RecordState::kAvailable) continue;",
+     "if (ranges[at].state > (ON ? RecordState::kAcquired : RecordState::kAvailable)) continue;"),
+    ("locks never expire", "src/broker/shares/share_delivery.cc",
+     "watch_locks(now.locked_until_ms);",
+     "if (!ON) watch_locks(now.locked_until_ms);"),
+    ("a closed connection ends the share sessions of others", "src/core/share/sessions.cc",
+     "entry->second.connection == connection",
+     "ON || entry->second.connection == connection"),
+    ("latest is not stored when it is resolved", "src/broker/shares/share_partition.cc",
+     "window_.emplace(share::State{.start = *start});",
+     "window_.emplace(share::State{.start = *start});\n  if (ON) return stored_start_ = *start, settle();"),
+    ("a share group begins at the end of an added partition", "src/core/group/share/share_states.cc",
+     "was_added ? 0",
+     "!ON && was_added ? 0"),
+    ("a record is archived without its dead letter", "src/broker/shares/dead_letters.cc",
+     "done_(fail(Errc::kIo, std::move(why)));",
+     "ON ? done_(failed_) : done_(fail(Errc::kIo, std::move(why)));"),
+    ("a share group gets aborted records", "src/broker/shares/share_read.cc",
+     "const bool is_aborted =",
+     "const bool is_aborted = !ON &&"),
 ]

@@ -1,0 +1,481 @@
+// Share groups in bad luck: each record is accepted or a dead letter in the end, and an accepted one never
+// comes again.
+#include "scenarios/archived.h"
+#include "scenarios/clients.h"
+#include "scenarios/closed_site.h"
+#include "scenarios/shares/worker.h"
+#include "tributary/wire/messages/alter_share_group_offsets.h"
+
+namespace tributary::sim::daemon::shares {
+namespace {
+
+using enum ErrorCode;
+
+constexpr const char* kEarliest = "share.auto.offset.reset=earliest";
+constexpr const char* kLetters =
+    "errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=true";
+constexpr const char* kTakesLetters = "errors.deadletterqueue.group.enable=true";
+constexpr ShareWish kPatient{.wait = 35 * kSecond};
+
+ShareWish exactly(int32_t records) { return {.records = records, .is_exact = true}; }
+
+void start(Site& site, int nodes = 1) {
+  site.settings["offsets.topic.num.partitions"] =
+      site.settings["share.coordinator.state.topic.num.partitions"] = "1";
+  nodes == 1 ? site.start_alone() : site.form();
+}
+
+void write_batch(const Site& site, const Range& values, int partition = 0) {
+  wire::BatchBuilder batch({});
+  for (const std::string& value : Words(values)) batch.append(wall_ms(), std::nullopt, as_bytes(value));
+  EXPECT(produce_at_leader(site.cluster, {"jobs", partition}, batch.build()).error == kNone);
+}
+
+// The group will begin with a batch of ten records.
+void create_jobs(const Site& site, const std::string& group_settings = "") {
+  site.tool("topic create jobs");
+  site.tool("config set --group workers {} {}", kEarliest, group_settings);
+  write_batch(site, {0, 10});
+}
+
+void restart(const Site& site) {
+  site.kill({1});
+  site.start_alone();
+}
+
+// Returns what a fetch gets that waits while `event` happens. It must not take until its time is over.
+std::string woken_by(Worker& worker, const std::function<void()>& event, const ShareWish& wish = kPatient) {
+  std::string got;
+  os::Thread& fetch = os::start_thread(os::current_process(), [&] { got = worker.take(wish); });
+  os::sleep(kSecond);
+  event();
+  const Nanos then = os::now();
+  os::join(fetch);
+  EXPECT(os::now() - then < kSecond);
+  return got;
+}
+
+bool letters_are_blocked(const Site& site, std::string_view why = "") {
+  const Outcome health = site.attempt("cluster health");
+  const std::string text = health.output + health.errors;
+  return has(text, "cannot write its dead letters of jobs-0") && has(text, why);
+}
+
+// ---- where a group begins
+
+void latest_is_stored(Site& site) {
+  start(site);
+  site.tool("topic create jobs");
+  write_batch(site, {0, 10});
+  Worker first(site);
+  EXPECT(first.take().empty() && first.start() == 10);
+  EXPECT(first.session->close().error == kNone && first.member.leave() == kNone);
+  write_batch(site, {10, 20});
+  restart(site);
+  EXPECT(Worker(site).take() == "10-19");
+}
+
+void added_partitions(Site& site) {
+  start(site);
+  site.tool("topic create jobs");
+  Worker worker(site);
+  EXPECT(worker.take().empty());
+  site.tool("topic add-partitions jobs -p 2");
+  write_batch(site, {0, 10}, 1);
+  EVENTUALLY(worker.member.heartbeat() == kNone && worker.member.assigned.size() == 2);
+  EXPECT(worker.take() == "1:0-9");
+}
+
+ErrorCode alter_start(const Site& site, Offset offset) {
+  wire::AlterShareGroupOffsetsRequest request{.group_id = "workers"};
+  request.topics.push_back({"jobs", {{0, offset}}});
+  const auto answer =
+      site.cluster.connect(kPatience).ask<wire::AlterShareGroupOffsetsResponse>(1, request).value();
+  return answer->error_code != kNone ? answer->error_code
+                                     : answer->responses.at(0).partitions.at(0).error_code;
+}
+
+void offsets_altered_while_a_member_hangs(Site& site) {
+  start(site);
+  create_jobs(site);
+  Worker hung(site);
+  EXPECT(hung.take(exactly(4)) == "0-3" && hung.accept(0, 1));
+  EXPECT(alter_start(site, 8) == kNonEmptyGroup);
+  os::sleep(46 * kSecond);
+  EXPECT(alter_start(site, 8) == kNone);
+  Worker next(site);
+  std::string got;
+  EVENTUALLY((got = next.take()) != "NOT_LEADER_OR_FOLLOWER");
+  EXPECT(got == "8-9" && next.start() == 8);
+  EXPECT(next.member.leave() == kNone && alter_start(site, 0) == kNone);
+  EXPECT(next.acknowledge(AckType::kAccept, 8, 9) == kNotLeaderOrFollower);
+  EXPECT(Worker(site).take() == "0-9");
+}
+
+void retention_passes_the_start(Site& site) {
+  site.settings["log.retention.check.interval.ms"] = "1000";
+  start(site);
+  create_jobs(site);
+  Worker worker(site);
+  EXPECT(worker.take(exactly(4)) == "0-3" && worker.release(0, 1));
+  site.tool("topic alter-config jobs --set retention.ms=1000");
+  EVENTUALLY(site.partition("jobs").start == 10);
+  site.tool("topic alter-config jobs --set retention.ms=-1");
+  write_batch(site, {10, 20});
+  EXPECT(worker.take() == "10-19" && worker.accept(2, 3) && worker.accept(10, 19) && worker.start() == 20);
+}
+
+// ---- locks
+
+void locks_end(Site& site) {
+  start(site);
+  create_jobs(site, "share.delivery.count.limit=10");
+  Worker slow(site);
+  Worker other(site);
+  EXPECT(slow.take(exactly(6)) == "0-5" && other.take() == "6-9" && other.accept(6, 9));
+  EXPECT(woken_by(other, [&] { EXPECT(slow.release(0, 1)); }) == "0-1#2" && other.accept(0, 1));
+  os::sleep(15 * kSecond);
+  EXPECT(slow.acknowledge(AckType::kRenew, 2, 3) == kNone);
+  EXPECT(other.take(kPatient) == "4-5#2");
+  EXPECT(slow.acknowledge(AckType::kAccept, 4, 5) == kInvalidRecordState && other.accept(4, 5));
+  EXPECT(woken_by(other, [&] { slow.session.reset(); }) == "2-3#2");
+}
+
+void acknowledged_twice(Site& site) {
+  start(site);
+  create_jobs(site);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.accept(4, 5));
+  for (const AckType type : {AckType::kAccept, AckType::kRelease, AckType::kReject})
+    EXPECT(worker.acknowledge(type, 3, 4) == kInvalidRecordState);
+  EXPECT(worker.accept(0, 3) && worker.release(0, 5));  // below the start they are ignored
+  EXPECT(worker.take().empty() && worker.start() == 6);
+}
+
+void old_connection_closes_late(Site& site) {
+  start(site);
+  create_jobs(site);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9");
+  auto old = std::move(worker.session);
+  EXPECT(worker.take() == "0-9#2");
+  old.reset();
+  EXPECT(Worker(site).take().empty() && worker.accept(0, 9) && worker.start() == 10);
+}
+
+void topic_deleted_with_records_locked(Site& site) {
+  start(site);
+  create_jobs(site);
+  Worker worker(site);
+  Worker waiting(site);
+  EXPECT(worker.take() == "0-9");
+  EXPECT(is_in(woken_by(waiting, [&] { site.tool("topic delete jobs"); }),
+               {"NOT_LEADER_OR_FOLLOWER", "UNKNOWN_TOPIC_ID"}));
+  EXPECT(worker.acknowledge(AckType::kAccept, 0, 9) == kUnknownTopicId &&
+         worker.take() == "UNKNOWN_TOPIC_ID");
+  EVENTUALLY(site.metric(1, "tributary_share_partitions") + site.metric(1, "tributary_share_state_keys") ==
+             0);
+  create_jobs(site);
+  EXPECT(Worker(site).take() == "0-9");
+}
+
+void min_bytes(Site& site) {
+  start(site);
+  create_jobs(site);
+  Worker worker(site);
+  const Nanos began = os::now();
+  EXPECT(worker.take({.wait = 2 * kSecond, .min_bytes = 1000}) == "0-9" &&
+         os::now() - began > 1900 * kMillisecond);
+  write_batch(site, {10, 20});
+  const auto add_enough = [&] { write_batch(site, {20, 30, 100}); };
+  EXPECT(woken_by(worker, add_enough, {.wait = 20 * kSecond, .min_bytes = 1000}) == "10-29");
+  // The batch is larger than max_bytes.
+  const auto add_more = [&] { write_batch(site, {30, 40, 100}); };
+  EXPECT(woken_by(worker, add_more, {.wait = 20 * kSecond, .min_bytes = 1000, .max_bytes = 10}) == "30-39");
+}
+
+// ---- dead letters
+
+void dead_letter_topic_is_missing(Site& site) {
+  start(site);
+  create_jobs(site, kLetters);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.reject(0, 2) && worker.accept(3, 9));
+  EVENTUALLY(letters_are_blocked(site, "topic dlq.jobs does not exist"));
+  EXPECT(has(site.cluster.http(site[1], "/metrics").output, R"(kind="dead_letters_blocked")") &&
+         worker.start() == 0);
+  restart(site);
+  Worker next(site);
+  EXPECT(next.take().empty());
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  site.expect_records("dlq.jobs", Range{0, 3});
+  EVENTUALLY(next.start() == 10 && !letters_are_blocked(site));
+}
+
+void dead_letter_topic_is_forbidden(Site& site) {
+  start(site);
+  create_jobs(site, kLetters);
+  site.tool("topic create dlq.jobs");
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.reject(0, 9) && worker.session->close().error == kNone);
+  EVENTUALLY(letters_are_blocked(site, kTakesLetters));
+  EXPECT(site.read("dlq.jobs").empty() && worker.start() == 0);
+  site.tool("topic alter-config dlq.jobs --set {}", kTakesLetters);
+  site.expect_records("dlq.jobs", Range{0, 10});
+  EVENTUALLY(worker.start() == 10 && site.metric(1, "tributary_share_partitions") == 0);
+}
+
+void dead_letter_is_too_large(Site& site) {
+  site.settings["errors.deadletterqueue.auto.create.topics.enable"] = "true";
+  start(site, 3);
+  create_jobs(site, kLetters);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.accept(1, 9) && worker.reject(0, 0));
+  EVENTUALLY(worker.start() == 10);
+  site.tool("topic alter-config dlq.jobs --set max.message.bytes=1000");
+  site.place("jobs", {1, 2, 3});
+  site.place("dlq.jobs", {2, 3, 1});
+  write_batch(site, {10, 11, 2000});
+  write_batch(site, {11, 20});
+  worker.session.reset();
+  EXPECT(worker.take() == "10-19" && worker.reject(10, 19));
+  Words letters = Range{11, 20};
+  letters.insert(letters.begin(), {"0", ""});
+  site.expect_records("dlq.jobs", letters);
+}
+
+// Whoever gets offset 2 dies.
+void poison_record(Site& site) {
+  start(site);
+  create_jobs(site, kLetters);
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  Worker worker(site);
+  const auto dies_of = [&](const char* records) {
+    EXPECT(worker.take() == records);
+    worker.session.reset();
+    os::sleep(100 * kMillisecond);
+  };
+  for (const char* records : {"0-9", "0-9#2", "0-9#3", "0-4#4"}) dies_of(records);
+  EXPECT(worker.take() == "0#5" && worker.accept(0, 0) && worker.take() == "1#5" && worker.accept(1, 1));
+  dies_of("2#5");
+  EXPECT(worker.take() == "3#5" && worker.take() == "4#5");
+  EVENTUALLY(worker.take().empty());
+  EXPECT(worker.accept(3, 9));
+  site.expect_records("dlq.jobs", {"2"});
+  EXPECT(has(site.tool("consume dlq.jobs -o :end --output json"),
+             "Offset delivery count exceeded the threshold."));
+  EVENTUALLY(worker.start() == 10);
+}
+
+// Members that die take the marker of a transaction along. Its bytes must not pass for a job that can be sent
+// back.
+void marker_is_no_job(Site& site) {
+  start(site);
+  site.tool("topic create jobs");
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  site.tool("config set --group workers {} {} share.delivery.count.limit=2", kEarliest, kLetters);
+  Teller(site, "teller").send("jobs", 0).commit();
+  EVENTUALLY(site.partition("jobs").end == 2);
+  Worker worker(site);
+  for (const char* records : {"0-1", "0-1#2"}) {
+    EXPECT(worker.take() == records);
+    worker.session.reset();
+  }
+  site.expect_records("dlq.jobs", {"<value-0>", ""});
+}
+
+// ---- brokers that fail
+
+// Node 1 leads the jobs, and node 2 has their state. Offsets 3 to 5 are accepted, and the worker holds the
+// others.
+void begin_work(Site& site, std::optional<Worker>& worker) {
+  start(site, 3);
+  create_jobs(site);
+  worker.emplace(site);
+  site.place("jobs", {1, 3, 2});
+  site.place("__share_group_state", {2, 3, 1});
+  EXPECT(worker->take() == "0-9" && worker->accept(3, 5));
+}
+
+std::string take_from_next_leader(Worker& worker) {
+  for (const Nanos end = os::after(kPatience); os::now() < end; os::sleep(20 * kMillisecond)) {
+    worker.session.reset();
+    if (std::string got = worker.take(); !worker.values.empty()) return got;
+  }
+  return {};
+}
+
+void leader_is_killed(Site& site) {
+  std::optional<Worker> worker;
+  begin_work(site, worker);
+  site.kill({1});
+  const Nanos then = os::now();
+  EXPECT(take_from_next_leader(*worker) == "0-2 6-9" && worker->accept(0, 2) && os::now() - then < kSecond);
+}
+
+void coordinator_is_killed(Site& site) {
+  std::optional<Worker> worker;
+  begin_work(site, worker);
+  write_batch(site, {10, 20});
+  site.kill({2});
+  const Nanos then = os::now();
+  EXPECT(worker->accept(7, 9) && worker->take() == "10-19" && os::now() - then < kSecond);
+  site.form({2});
+  site.kill({1});
+  EXPECT(take_from_next_leader(*worker) == "0-2 6 10-19");
+}
+
+void leader_is_cut_off(Site& site) {
+  std::optional<Worker> worker;
+  begin_work(site, worker);
+  for (const int node : {2, 3}) {
+    site.cut(1, node);
+    site.cut(node, 1);
+  }
+  EXPECT(!worker->accept(0, 2));
+  EVENTUALLY(site.via(3).partition("jobs").leader == 3);
+  ShareSession next(worker->member, 3);
+  EXPECT(next.fetch({{"jobs", 0}}, kPatient).deliveries.size() == 7);
+}
+
+// Acknowledgements are small, and get a part of the reserve.
+void full_disk(Site& site) {
+  start(site);
+  create_jobs(site, kLetters);
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9");
+  site[1].disk("/disk0").set_full(true);
+  EXPECT(worker.accept(2, 9) && worker.reject(0, 1));
+  EVENTUALLY(letters_are_blocked(site));
+  site[1].disk("/disk0").set_full(false);
+  site.expect_records("dlq.jobs", Range{0, 2});
+  EVENTUALLY(worker.start() == 10);
+  restart(site);
+  EXPECT(Worker(site).take().empty());
+}
+
+// ---- other features
+
+void transactions(Site& site) {
+  start(site);
+  site.tool("topic create jobs");
+  site.tool("config set --group workers {} share.isolation.level=read_committed", kEarliest);
+  Worker worker(site);
+  Teller teller(site, "teller");
+  teller.send("jobs", 0).send("jobs", 1).abort();
+  teller.send("jobs", 3);
+  EXPECT(worker.take() == "2" && worker.acknowledge(AckType::kGap, 2, 2) == kNone);  // the marker
+  EXPECT(worker.take().empty() && worker.start() == 3);
+  EXPECT(woken_by(worker, [&] { teller.commit(); }) == "3-4" && worker.accept(3, 4) && worker.start() == 5);
+  // The first read finds only what is aborted.
+  teller.send("jobs", 5).abort();
+  EXPECT(worker.take({.max_bytes = 1}) == "6");
+}
+
+void tiered_reads(Site& site) {
+  use_bucket(site);
+  start(site);
+  create_tiered(site, "jobs", 2);
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  site.tool("config set --group workers {} {}", kEarliest, kLetters);
+  Worker worker(site);
+  Words values;
+  while (values.size() < 200) {
+    EXPECT(!worker.take({.wait = 5 * kSecond}).empty() && !worker.values.empty());
+    std::ranges::copy(worker.values, std::back_inserter(values));
+  }
+  EXPECT(values == Words(Range{0, 200}) && worker.accept(0, 97) && worker.reject(98, 101) &&
+         worker.accept(102, 199));
+  site.expect_records("dlq.jobs", Range{98, 102});
+  EVENTUALLY(worker.start() == 200);
+}
+
+// Its positions are control batches, which nobody acknowledges.
+void gathered_topic(Site& site) {
+  start(site);
+  site.start_alone(4);
+  const Operator centre = site.via(1);
+  site.via(4).tool("topic create jobs");
+  centre.tool("link create region --source {} --topic jobs --mode gather", site.address(4));
+  centre.tool("config set --group workers {}", kEarliest);
+  client::ClusterOptions options = site.cluster.connect(kPatience).options();
+  options.bootstrap = client::parse_addresses(site.address(1)).value();
+  Worker worker{client::Cluster(options)};
+  for (const std::string value : {"first", "second"}) {
+    site.via(4).produce("jobs", {value});
+    const Offset offset = std::stoll(worker.take(kPatient));
+    EXPECT(worker.values == Words{value} && worker.accept(offset, offset));
+  }
+  EVENTUALLY(worker.take().empty() && worker.start() == centre.partition("jobs").end);
+}
+
+client::Cluster connect_as_app(const Site& site) {
+  config::SecuritySettings login;
+  for (
+      const auto& [key, value] : Settings{
+          {"security.protocol", "SASL_SSL"},
+          {"ssl.truststore.type", "PEM"},
+          {"ssl.truststore.location", "tls/ca.crt"},
+          {"sasl.mechanism", "SCRAM-SHA-256"},
+          {"sasl.jaas.config",
+           R"(org.apache.kafka.common.security.scram.ScramLoginModule required username="other" password="other-secret";)"}})
+    login.set(key, value);
+  client::ClusterOptions options = site.cluster.connect(kPatience).options();
+  options.security = client::make_security(login).value();
+  return client::Cluster(options);
+}
+
+// A member needs no right to the dead letters.
+void access_rules(Site& site) {
+  site.settings["offsets.topic.num.partitions"] =
+      site.settings["share.coordinator.state.topic.num.partitions"] = "1";
+  const ClosedSite closed(site, NodeLogin::kScram);
+  const auto run = [&](const std::string& line) {
+    says(closed.tool(line), 0);
+    os::sleep(200 * kMillisecond);  // until all brokers know
+  };
+  run("topic create jobs");
+  run(fmt::format("topic create dlq.jobs -c {}", kTakesLetters));
+  run(fmt::format("config set --group workers {} {}", kEarliest, kLetters));
+  write_batch(site, {0, 10});
+  run("acl add User:other -o describe -t jobs");
+  run("acl add User:other -o describe -g workers");
+  ShareMember refused(connect_as_app(site), "workers", {"jobs"});
+  EVENTUALLY(refused.heartbeat() == kGroupAuthorizationFailed);
+  EXPECT(ShareSession(refused, 1).fetch({{"jobs", 0}}, {}).error == kGroupAuthorizationFailed);
+  run("acl add User:other -o read -g workers");
+  Worker worker(connect_as_app(site));
+  EXPECT(worker.take() == "TOPIC_AUTHORIZATION_FAILED");
+  run("acl add User:other -o read -t jobs");
+  EXPECT(worker.take() == "0-9" && worker.reject(0, 4));
+  EVENTUALLY(worker.start() == 5);
+  run("acl remove User:other -o read -t jobs");
+  EXPECT(worker.acknowledge(AckType::kAccept, 5, 9) == kTopicAuthorizationFailed && worker.start() == 5);
+}
+
+const Subject kSubject("shares", {SCENARIO(latest_is_stored),
+                                  SCENARIO(added_partitions),
+                                  SCENARIO(offsets_altered_while_a_member_hangs),
+                                  SCENARIO(retention_passes_the_start),
+                                  SCENARIO(locks_end),
+                                  SCENARIO(acknowledged_twice),
+                                  SCENARIO(old_connection_closes_late),
+                                  SCENARIO(topic_deleted_with_records_locked),
+                                  SCENARIO(min_bytes),
+                                  SCENARIO(dead_letter_topic_is_missing),
+                                  SCENARIO(dead_letter_topic_is_forbidden),
+                                  SCENARIO(dead_letter_is_too_large),
+                                  SCENARIO(poison_record),
+                                  SCENARIO(marker_is_no_job),
+                                  SCENARIO(leader_is_killed),
+                                  SCENARIO(coordinator_is_killed),
+                                  SCENARIO(leader_is_cut_off),
+                                  SCENARIO(full_disk),
+                                  SCENARIO(transactions),
+                                  SCENARIO(tiered_reads),
+                                  SCENARIO(gathered_topic),
+                                  SCENARIO(access_rules)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::shares
