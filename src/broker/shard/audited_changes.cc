@@ -46,7 +46,8 @@ bool may_show(ResourceType type, std::string_view name) {
   if (type == ResourceType::kBrokerLogger || type == ResourceType::kClientMetrics) return true;
   if (type == ResourceType::kTopic) return config::find_topic_setting(name) != nullptr;
   if (type == ResourceType::kGroup)
-    return std::ranges::count(control::group_settings(), name, &control::GroupSetting::name) > 0;
+    return std::ranges::count(control::group_settings(), name, &control::GroupSetting::name) > 0 ||
+           std::ranges::count(control::group_only_settings(), name, &config::Setting::name) > 0;
   const config::Setting* setting = config::find_setting(name);
   return setting != nullptr && !setting->secret();
 }
