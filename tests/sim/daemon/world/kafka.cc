@@ -100,15 +100,18 @@ Status read_to_the_ends(const Cluster& cluster, Contents& contents) {
     for (int32_t index = 0; index < std::ssize(partitions); ++index)
       reader.begin(*left.emplace(topic, index).first);
   }
-  for (const Nanos end = os::after(30 * kSecond); !left.empty() && os::now() < end;) {
+  // Each record gives it more time: a thread that never has to wait passes for one that spins, and is slowed
+  // down.
+  for (Nanos end = os::after(30 * kSecond); !left.empty() && os::now() < end;) {
     const Message message = reader.poll(kSecond);
     if (!message || message->rkt == nullptr || !left.contains(partition_of(*message))) continue;
     const auto [topic, index] = partition_of(*message);
     if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) left.erase({topic, index});
     if (message->err == RD_KAFKA_RESP_ERR__BAD_MSG)
       found("changed", "a consumer gets a damaged batch from {}-{}", topic, index);
-    if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR)
-      contents[topic][static_cast<size_t>(index)].push_back(seen_in(*message));
+    if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
+    contents[topic][static_cast<size_t>(index)].push_back(seen_in(*message));
+    end += 5 * kMillisecond;
   }
   if (!left.empty()) return fail(Errc::kIo, fmt::format("a consumer does not come to the end of {}", left));
   return {};
