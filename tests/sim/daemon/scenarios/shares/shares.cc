@@ -391,6 +391,30 @@ void tiered_reads(Site& site) {
   EVENTUALLY(worker.start() == 200);
 }
 
+// The share coordinator prunes its log every few minutes. That must leave no gap in the archive.
+void store_is_down(Site& site) {
+  use_bucket(site, "__consumer_offsets");
+  site.settings["share.coordinator.state.topic.prune.interval.ms"] = "1000";
+  start(site);
+  create_jobs(site);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9");
+  EVENTUALLY(!stored_segments("__share_group_state").empty());
+  deny();
+  for (Offset offset = 0; offset < 5; ++offset) {
+    EXPECT(worker.accept(offset, offset));
+    os::sleep(2 * kSecond);
+  }
+  const Offset end = site.partition("__share_group_state").end;
+  admit_all();
+  EVENTUALLY(offsets_of(stored_segments("__share_group_state").back()).end >= end);
+  status_says(site, 0);
+  write_batch(site, {10, 20});
+  EXPECT(!worker.take().empty() && worker.accept(5, 19));
+  EVENTUALLY(site.partition("__share_group_state").start >= end);
+  EXPECT(!has(site.log(1), "deleted before they were archived"));
+}
+
 // Its positions are control batches, which nobody acknowledges.
 void gathered_topic(Site& site) {
   start(site);
@@ -474,6 +498,7 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(full_disk),
                                   SCENARIO(transactions),
                                   SCENARIO(tiered_reads),
+                                  SCENARIO(store_is_down),
                                   SCENARIO(gathered_topic),
                                   SCENARIO(access_rules)});
 
