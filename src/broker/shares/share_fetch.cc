@@ -196,7 +196,7 @@ void refuse_after_wait(const RequestPtr& request, const share::Refusal& refusal,
 }
 
 ShareOperation::Limits limits_of(Request& request, const wire::ShareFetchRequest& message) {
-  const size_t most_bytes = std::min({static_cast<size_t>(std::max(message.max_bytes, 1)), request.quota().largest_fetch(),
+  const size_t most_bytes = std::min({static_cast<size_t>(std::max(message.max_bytes, 0)), request.quota().largest_fetch(),
                                       request.node().network.limits.fetch_max_bytes});
   return {{{}, message.max_records, message.batch_size, message.share_acquire_mode == kRecordLimitMode},
           std::min(static_cast<size_t>(std::max(message.min_bytes, 0)), most_bytes),
