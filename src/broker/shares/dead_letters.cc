@@ -31,6 +31,7 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
     const replica::Partition* source = shard_.find_partition(key_.topic, key_.partition);
     if (source == nullptr) return give_up("the partition has left this broker");
     source_ = source->name().topic;
+    if (source_ == topic) return done_(failed_);  // they are dead letters already, and would multiply
     settings_.copies_records ? read(*source) : send();
   }
 

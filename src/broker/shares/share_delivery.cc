@@ -49,15 +49,23 @@ void SharePartition::acquire(const ShareRecords& records, const share::Wish& wis
   const share::Terms now = terms();
   bytes_per_offset_ =
       records.bytes.size() / static_cast<size_t>(batches.back().last - batches.front().first + 1) + 1;
+  const Offset end_before = window_->end();
   taken.acquired = window_->acquire(records.from, batches, wish, now);
-  // Skipped offsets are stored with the next acknowledgement, if one is to come.
-  if (taken.acquired.empty()) return settle();
-  taken.buffer = records.buffer;
-  taken.records = records.part(taken.acquired.front().first, taken.acquired.back().last);
+  const bool has_locks = !taken.acquired.empty();
   for (const share::Acquired& some : taken.acquired)
     owner_.probe().acquired.add_unshared(static_cast<uint64_t>(some.last - some.first) + 1);
+  // Kafka hands markers out, and so clients are told of them. But they are finished already: librdkafka never
+  // acknowledges one that comes alone, which would stop the partition.
+  for (const Offset marker : records.markers(end_before, window_->end()))
+    taken.acquired.push_back({marker, marker, 1});
+  if (taken.acquired.empty()) return settle();
+  std::ranges::sort(taken.acquired, {}, &share::Acquired::first);
+  taken.buffer = records.buffer;
+  taken.records = records.part(taken.acquired.front().first, taken.acquired.back().last);
   partition_->counters().bytes_out.add_unshared(taken.records.size());
   shard().traffic().bytes_out += taken.records.size();
+  // Skipped offsets are stored with the next acknowledgement, if one is to come.
+  if (!has_locks) return settle();
   watch_locks(now.locked_until_ms);
   pass_on();
 }

@@ -88,7 +88,10 @@ void SharePartition::start_decided(const Result<Offset>& start) {
 void SharePartition::join(share::Holder holder) {
   if (std::ranges::find(users_, holder, &User::holder) != users_.end()) return;
   users_.push_back({holder});
-  if (stored_start_ == share::kUndecided) return;
+  if (stored_start_ != share::kUndecided) check_state();
+}
+
+void SharePartition::check_state() {
   may_be_outdated_ = true;
   ask(share::Verb::kSummarize, {},
       if_alive([at_least = stored_start_](SharePartition& self, const share::Outcome& summary) {
@@ -246,6 +249,8 @@ void SharePartition::dead_letters_written(const Result<std::vector<share::Failed
          HealthProblem::Severity::kWarning});
   letter_retry_ = shard().timers().after(letter_pause_, if_alive([](SharePartition& self) {
                                            self.letter_retry_.cancel();
+                                           if (self.users_.empty())
+                                             self.check_state();  // the group may have been deleted
                                            self.write_dead_letters();
                                          }));
 }

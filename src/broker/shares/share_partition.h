@@ -70,6 +70,7 @@ class SharePartition final : public replica::ProgressObserver,
   void decide_start();
   void start_decided(const Result<Offset>& start);
   void join(share::Holder holder);
+  void check_state();
   void store();
   void stored(const share::Outcome& outcome);
   bool survives(const share::Outcome& outcome, void (SharePartition::*retry)());

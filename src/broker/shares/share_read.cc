@@ -34,7 +34,6 @@ void find_time_in_log(Shard& shard, const Uuid& topic, int32_t index, TimestampM
 
 }  // namespace
 
-// As in Kafka, members acquire the markers of transactions, and acknowledge them as gaps.
 std::vector<share::LogBatch> ShareRecords::batches() const {
   std::vector<share::LogBatch> all;
   std::map<ProducerId, Offset> aborted_until;  // of the transactions that have begun
@@ -45,11 +44,19 @@ std::vector<share::LogBatch> ShareRecords::batches() const {
     const auto found =
         batch.is_transactional() ? aborted_until.find(batch.producer_id()) : aborted_until.end();
     const bool is_aborted = found != aborted_until.end() && batch.base_offset() <= found->second;
-    all.push_back(
-        {batch.base_offset(), batch.last_offset(),
-         batch.record_count() == 0 || (batch.is_control() ? !batch.is_transactional() : is_aborted)});
+    all.push_back({batch.base_offset(), batch.last_offset(),
+                   is_aborted || batch.is_control() || batch.record_count() == 0});
   });
   return all;
+}
+
+std::vector<Offset> ShareRecords::markers(Offset begin, Offset end) const {
+  std::vector<Offset> offsets;
+  for_each_share_batch(bytes, [&](const wire::BatchView& batch) {
+    const bool is_inside = batch.base_offset() >= begin && batch.base_offset() < end;
+    if (is_inside && batch.is_control() && batch.is_transactional()) offsets.push_back(batch.base_offset());
+  });
+  return offsets;
 }
 
 ByteView ShareRecords::part(Offset first, Offset last) const {

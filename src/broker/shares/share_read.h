@@ -14,6 +14,7 @@ struct ShareRecords {
   std::vector<storage::AbortedTransaction> aborted = {};
 
   std::vector<share::LogBatch> batches() const;
+  std::vector<Offset> markers(Offset begin, Offset end) const;  // of transactions
   // Returns the batches from the one with `first` to the one with `last`.
   ByteView part(Offset first, Offset last) const;
 };
@@ -29,8 +30,8 @@ Result<SharePlan> plan_share_read(Shard& shard, const replica::Partition& partit
 // Any thread.
 Result<ShareRecords> read_share_records(storage::ReadPlan& plan, Offset from, storage::ReadMode mode);
 
-// Finds where a new group begins: at the first record from `time` on, or else at the end. Without a time, at the
-// earliest offset. `done` runs on the shard.
+// Finds where a new group begins: at the first record from `time` on, or else at the end. Without a time, at
+// the earliest offset. `done` runs on the shard.
 void find_share_start(Shard& shard, const replica::Partition& partition, std::optional<TimestampMs> time,
                       std::function<void(Result<Offset>)> done);
 

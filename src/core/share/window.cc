@@ -9,6 +9,9 @@ namespace {
 
 int32_t clamped_size(int64_t records) { return static_cast<int32_t>(std::min<int64_t>(records, INT32_MAX)); }
 
+// Members may acknowledge such offsets, since they are told of markers.
+bool was_skipped(const auto& range) { return range.state == RecordState::kArchived && range.deliveries == 0; }
+
 }  // namespace
 
 // One fetch of one member. Its steps return false when it must not go on to later offsets.
@@ -47,7 +50,8 @@ class Window::Acquisition {
     if (is_throttled_) return !is_last && range.origin == last_origin_;
     if (range.deliveries < threshold) return true;
     if (!acquired_.empty()) return false;
-    const int64_t part = is_last ? 1 : std::max(1, range.origin_size >> std::min(range.deliveries - threshold + 1, 31));
+    const int64_t part =
+        is_last ? 1 : std::max(1, range.origin_size >> std::min(range.deliveries - threshold + 1, 31));
     left_ = is_exact_ ? std::min(left_, part) : part;
     is_exact_ = is_throttled_ = true;
     return true;
@@ -76,7 +80,9 @@ class Window::Acquisition {
     return wish_.is_exact || last.size() < wish_.batch_size ? &last : nullptr;
   }
 
-  Offset limited(Offset first, Offset last) const { return is_exact_ ? std::min(last, first + left_ - 1) : last; }
+  Offset limited(Offset first, Offset last) const {
+    return is_exact_ ? std::min(last, first + left_ - 1) : last;
+  }
 
   void lock(Range& range) const {
     range.state = RecordState::kAcquired;
@@ -88,7 +94,8 @@ class Window::Acquisition {
   void note(const Range& range, bool may_continue) {
     left_ -= range.size();
     last_origin_ = range.origin;
-    if (may_continue && acquired_.back().last + 1 == range.first && acquired_.back().deliveries == range.deliveries) {
+    if (may_continue && acquired_.back().last + 1 == range.first &&
+        acquired_.back().deliveries == range.deliveries) {
       acquired_.back().last = range.last;
     } else {
       acquired_.push_back({range.first, range.last, range.deliveries});
@@ -156,21 +163,26 @@ void Window::skip(Offset first, Offset last) {
 }
 
 tl::expected<void, Refusal> Window::check(Holder holder, const Ack& ack) const {
-  const auto refuse = [](wire::ErrorCode code, std::string_view why) { return tl::unexpected(Refusal{code, why}); };
+  const auto refuse = [](wire::ErrorCode code, std::string_view why) {
+    return tl::unexpected(Refusal{code, why});
+  };
   if (ack.last < start_) return {};
   if (ack.last >= end())
     return refuse(ranges_.empty() ? wire::ErrorCode::kInvalidRecordState : wire::ErrorCode::kInvalidRequest,
                   "The acknowledged offsets have not been acquired.");
   for (size_t at = index_of(ack.first); at < ranges_.size() && ranges_[at].first <= ack.last; ++at) {
+    if (was_skipped(ranges_[at])) continue;
     if (ranges_[at].state != RecordState::kAcquired || ranges_[at].holder != holder)
-      return refuse(wire::ErrorCode::kInvalidRecordState,
-                    "The member does not hold the record: it has acknowledged it before, or its lock has ended. See "
-                    "share.record.lock.duration.ms.");
+      return refuse(
+          wire::ErrorCode::kInvalidRecordState,
+          "The member does not hold the record: it has acknowledged it before, or its lock has ended. See "
+          "share.record.lock.duration.ms.");
   }
   return {};
 }
 
-tl::expected<void, Refusal> Window::acknowledge(Holder holder, std::span<const Ack> acks, const Terms& terms) {
+tl::expected<void, Refusal> Window::acknowledge(Holder holder, std::span<const Ack> acks,
+                                                const Terms& terms) {
   for (const Ack& ack : acks) {
     if (auto checked = check(holder, ack); !checked) return checked;
   }
@@ -182,6 +194,7 @@ tl::expected<void, Refusal> Window::acknowledge(Holder holder, std::span<const A
 }
 
 void Window::apply(Range& range, AckType type, const Terms& terms) {
+  if (was_skipped(range)) return;
   TRIBUTARY_ASSERT(range.state == RecordState::kAcquired, "acknowledgements overlap");
   switch (type) {
     case AckType::kGap:
@@ -301,7 +314,9 @@ bool Window::Range::absorb(const Range& next) {
     return std::tie(range.is_changed, range.is_rejected, range.deliveries, range.origin, range.holder,
                     range.locked_until_ms);
   };
-  if (state != next.state || (!is_finished() && kind(*this) != kind(next))) return false;
+  if (state != next.state || was_skipped(*this) != was_skipped(next) ||
+      (!is_finished() && kind(*this) != kind(next)))
+    return false;
   last = next.last;
   is_changed |= next.is_changed;
   deliveries = std::max(deliveries, next.deliveries);

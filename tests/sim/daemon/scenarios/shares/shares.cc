@@ -244,6 +244,28 @@ void dead_letter_is_too_large(Site& site) {
   site.expect_records("dlq.jobs", letters);
 }
 
+void dead_letters_do_not_multiply(Site& site) {
+  site.settings["errors.deadletterqueue.topic.name.prefix"] = "jobs";
+  start(site);
+  create_jobs(site, "errors.deadletterqueue.topic.name=jobs");
+  site.tool("topic alter-config jobs --set {}", kTakesLetters);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.reject(0, 9));
+  EVENTUALLY(worker.start() == 10);
+  EXPECT(site.partition("jobs").end == 10);
+}
+
+void blocked_letters_end_with_their_group(Site& site) {
+  start(site);
+  create_jobs(site, kLetters);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.reject(0, 9) && worker.session->close().error == kNone);
+  EVENTUALLY(letters_are_blocked(site));
+  os::sleep(60 * kSecond);  // the member's session ends
+  site.tool("group delete workers");
+  EVENTUALLY(!letters_are_blocked(site));
+}
+
 // Whoever gets offset 2 dies.
 void poison_record(Site& site) {
   start(site);
@@ -267,8 +289,7 @@ void poison_record(Site& site) {
   EVENTUALLY(worker.start() == 10);
 }
 
-// Members that die take the marker of a transaction along. Its bytes must not pass for a job that can be sent
-// back.
+// Nobody has to acknowledge the marker of a transaction, and it is no dead letter.
 void marker_is_no_job(Site& site) {
   start(site);
   site.tool("topic create jobs");
@@ -277,11 +298,18 @@ void marker_is_no_job(Site& site) {
   Teller(site, "teller").send("jobs", 0).commit();
   EVENTUALLY(site.partition("jobs").end == 2);
   Worker worker(site);
-  for (const char* records : {"0-1", "0-1#2"}) {
+  for (const char* records : {"0-1", "0#2"}) {
     EXPECT(worker.take() == records);
     worker.session.reset();
   }
-  site.expect_records("dlq.jobs", {"<value-0>", ""});
+  site.expect_records("dlq.jobs", {"<value-0>"});
+  Teller teller(site, "teller");
+  teller.send("jobs", 2);
+  EVENTUALLY(worker.take() == "2");
+  EXPECT(worker.accept(2, 2));
+  teller.commit();
+  EVENTUALLY(worker.take() == "3");
+  EVENTUALLY(worker.start() == 4);
 }
 
 // ---- brokers that fail
@@ -490,6 +518,8 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(dead_letter_topic_is_missing),
                                   SCENARIO(dead_letter_topic_is_forbidden),
                                   SCENARIO(dead_letter_is_too_large),
+                                  SCENARIO(dead_letters_do_not_multiply),
+                                  SCENARIO(blocked_letters_end_with_their_group),
                                   SCENARIO(poison_record),
                                   SCENARIO(marker_is_no_job),
                                   SCENARIO(leader_is_killed),
