@@ -13,12 +13,13 @@
 namespace tributary::link {
 namespace {
 
-constexpr std::array<std::string_view, 19> kMirroredConfigs{"cleanup.policy",
+constexpr std::array<std::string_view, 20> kMirroredConfigs{"cleanup.policy",
                                                             "compression.gzip.level",
                                                             "compression.lz4.level",
                                                             "compression.type",
                                                             "compression.zstd.level",
                                                             "delete.retention.ms",
+                                                            "errors.deadletterqueue.group.enable",
                                                             "index.interval.bytes",
                                                             "max.compaction.lag.ms",
                                                             "max.message.bytes",
