@@ -49,8 +49,8 @@ TEST(Controller, FirstStart_FinalizesItsLevelAndRegisters) {
   EXPECT_EQ(broker->incarnation, test.incarnation);
   EXPECT_EQ(broker->endpoints, test.endpoints);
   EXPECT_EQ(image->epoch(), LeaderEpoch{1});
-  // LeaderChange, KRaftVersion, Voters; Begin, four levels, End; then the registration.
-  EXPECT_EQ(broker->epoch, 9);
+  // LeaderChange, KRaftVersion, Voters; Begin, five levels, End; then the registration.
+  EXPECT_EQ(broker->epoch, 10);
   EXPECT_TRUE(test.fs.exists("/data/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"));
   EXPECT_EQ(
       *storage::read_file(test.fs, "/data/__cluster_metadata-0/quorum-state"),
