@@ -38,7 +38,7 @@ class ShareOffsetsReading : public std::enable_shared_from_this<ShareOffsetsRead
  private:
   void read(std::string_view group, const Uuid& topic, DescribedShareOffset& answer) {
     answer.start_offset = share::kUndecided;
-    if (group.empty() ||
+    if (group.empty() || topic.is_zero() ||
         shard_.locate(topic, answer.partition_index).error == ErrorCode::kUnknownTopicOrPartition)
       return;
     left_.add();

@@ -84,6 +84,17 @@ TEST_P(ShareStates, OfADeletedTopic_AreForgotten) {
   EXPECT_EQ(ask<kSummarize>().error, ErrorCode::kUnknownTopicOrPartition);
 }
 
+TEST_P(ShareStates, OfAnUnknownTopic_AreDescribedAsNoOffset) {
+  begin();
+  wire::DescribeShareGroupOffsetsRequest request{{{"jobs"}}};
+  request.groups[0].topics.emplace().push_back({.topic_name = "missing", .partitions = {0}});
+  const auto reply = broker_->client().call<wire::DescribeShareGroupOffsetsResponse>(request, 1);
+  ASSERT_TRUE(reply);
+  const auto& answer = reply->groups.at(0).topics.at(0).partitions.at(0);
+  EXPECT_EQ(answer.error_code, ErrorCode::kNone);
+  EXPECT_EQ(answer.start_offset, -1);
+}
+
 TEST_P(ShareStates, BadRequests_AreRefusedAsByKafka) {
   begin();
   Client client = broker_->client();
