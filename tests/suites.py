@@ -226,6 +226,7 @@ SUITES = [
     with_kafka(4, "racks", 500),
     with_kafka(7, "moving-groups", 400),
     script(4, "interop/kafka/share-groups", 900, needs="java"),
+    script(4, "interop/kafka/share-differential", 600, needs=f"{SHARED}/differential java"),
     script(7, "interop/kafka/declared-under-kafka", 300, needs="java"),
     Suite(4, "differential-restarts", 500, "tests/interop/kafka/differential --first 61 --seeds 200 --restart KILL",
           f"{SHARED}/differential java"),
