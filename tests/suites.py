@@ -248,6 +248,11 @@ SUITES = [
     clients(9, "kafka-suite-tools"),
     Suite(6, "kafka-suite-transactions", 700, f"{SHARED}/kafka-suite/run --cluster {CLUSTER} --report build/checks/transactions "
           "--classes 'Transactions.*|AdminFenceProducersTest|ProducerIdExpirationTest|ProducerIntegrationTest'", f"{SHARED} java"),
+    Suite(5, "kafka-suite-shares", 1200, f"{SHARED}/kafka-suite/run --cluster {CLUSTER} --report build/checks/shares "
+          "--classes ShareConsumerTest --skip tests/interop/clients/share-tests-left-out.txt", f"{SHARED} java"),
+    Suite(2, "librdkafka-shares", 900, f"env -u CI {SHARED}/librdkafka/run --cluster {CLUSTER} --wave share --jobs 7", f"{SHARED} java"),
+    Suite(2, "franz-go-shares", 300, f"{SHARED}/clients/franz-go/run --cluster {CLUSTER} --brokers 3 --run TestShare",
+          f"{SHARED}/clients foreign"),
     Suite(6, "franz-go-chaos", 500, f"{SHARED}/clients/franz-go/run --cluster {CLUSTER} --chaos", f"{SHARED}/clients foreign"),
     # The first download of the jars prints more than their folder, which the check cannot read.
     Suite(3, "security", 600, f"{SHARED}/cluster/apache-kafka jars && {SHARED}/security/run --cluster {CLUSTER}",
