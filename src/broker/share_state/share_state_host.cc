@@ -1,15 +1,14 @@
 #include "share_state/share_state_host.h"
 
-#include "archive/shard_archive.h"
 #include "share_state/shard_share_states.h"
 
 namespace tributary::broker {
 namespace {
 
 // Retention soon stops waiting for a store that is down. But these records are only minutes old, so each outage would leave a gap.
-Offset prunable_end(const std::optional<ArchiveLag>& lag) {
+Offset prunable_end(const replica::Partition& partition) {
   constexpr uint64_t kMostWaitingBytes = uint64_t{1} << 30;
-  return lag && lag->bytes <= kMostWaitingBytes ? std::max<Offset>(lag->archived, 0) : INT64_MAX;
+  return partition.log().size_bytes() <= kMostWaitingBytes ? partition.tombstones_kept_from() : INT64_MAX;
 }
 
 }  // namespace
@@ -74,7 +73,7 @@ void ShareStateHost::prune(Offset before) {
 // The view must not miss a tombstone, and the archive no record. What stays now goes in the next round.
 void ShareStateHost::move_start(Offset before, const Status& synced) {
   if (!coordinator_ || !synced) return;
-  const Offset start = std::min({before, feed().applied() + 1, prunable_end(log().shard().archive().lag_of(log_partition()))});
+  const Offset start = std::min({before, feed().applied() + 1, prunable_end(log_partition())});
   const wire::ErrorCode error = log_partition().delete_records_before(start);
   if (error == wire::ErrorCode::kNone)
     return spdlog::debug("pruned __share_group_state-{} up to offset {}", partition(), start);
