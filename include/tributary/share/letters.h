@@ -12,7 +12,8 @@ struct LetterOrigin {
   TimestampMs now = 0;
 };
 
-// What the log has of the failed records. A letter has the key, value and headers of a record that is among them.
+// What the log has of the failed records. A letter has the key, value and headers of a record that is among
+// them.
 struct Originals {
   ByteView batches = {};
   Offset until = INT64_MAX;  // later records have not been read, so they get no letters yet

@@ -1,5 +1,5 @@
-// The share sessions of a broker: for each member of a share group, the partitions that it fetches here and the
-// epoch of its next request. A session ends with its connection. No IO. One thread at a time.
+// The share sessions of a broker: for each member of a share group, the partitions that it fetches here and
+// the epoch of its next request. A session ends with its connection. No IO. One thread at a time.
 #pragma once
 #include <atomic>
 #include <map>

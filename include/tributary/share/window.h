@@ -1,9 +1,9 @@
-// The records of one partition that a share group has in flight (KIP-932): who holds them, how often they were
-// delivered, and which are finished. Everything below the window is finished, and everything above it is new.
-// No IO and no clock. One thread.
+// The records of one partition that a share group has in flight (KIP-932): who holds them, how often they
+// were delivered, and which are finished. Everything below the window is finished, and everything above it is
+// new. No IO and no clock. One thread.
 //
-// A change counts at once. The owner stores what take_changes() returns, one write after the other, and answers
-// an acknowledgement when its write is done.
+// A change counts at once. The owner stores what take_changes() returns, one write after the other, and
+// answers an acknowledgement when its write is done.
 #pragma once
 #include <span>
 #include <tl/expected.hpp>
@@ -88,7 +88,7 @@ class Window {
   void archive(Offset first, Offset last);  // their dead letters are written
 
   bool has_changes() const { return has_changes_; }
-  State take_changes();  // without epochs
+  State take_changes();    // without epochs
   void restore_changes();  // their write has failed, so the next one has the whole window
 
   void check_invariants() const;
@@ -100,14 +100,17 @@ class Window {
     bool is_changed = false;
     bool is_rejected = false;
     int16_t deliveries = 0;
-    // The records that were first acquired together. Redeliveries of failing ones take ever smaller parts of them.
+    // The records that were first acquired together. Redeliveries of failing ones take ever smaller parts of
+    // them.
     int32_t origin_size = 0;
     Offset origin = 0;
     Holder holder{};
     int64_t locked_until_ms = kNoLock;
 
     int64_t size() const { return last - first + 1; }
-    bool is_finished() const { return state == RecordState::kAcknowledged || state == RecordState::kArchived; }
+    bool is_finished() const {
+      return state == RecordState::kAcknowledged || state == RecordState::kArchived;
+    }
     bool absorb(const Range& next);
   };
   class Acquisition;

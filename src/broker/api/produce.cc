@@ -4,10 +4,10 @@
 
 #include "api/cut_off.h"
 #include "api/handlers.h"
-#include "replication/leader_hints.h"
 #include "api/services.h"
 #include "api/silent_leaders.h"
 #include "partitions/full_disks.h"
+#include "replication/leader_hints.h"
 #include "shard/shard.h"
 #include "transactions/add_partitions.h"
 #include "transactions/shard_transactions.h"

@@ -5,7 +5,8 @@
 namespace tributary::broker {
 namespace {
 
-// Retention soon stops waiting for a store that is down. But these records are only minutes old, so each outage would leave a gap.
+// Retention soon stops waiting for a store that is down. But these records are only minutes old, so each
+// outage would leave a gap.
 Offset prunable_end(const replica::Partition& partition) {
   constexpr uint64_t kMostWaitingBytes = uint64_t{1} << 30;
   return partition.log().size_bytes() <= kMostWaitingBytes ? partition.tombstones_kept_from() : INT64_MAX;

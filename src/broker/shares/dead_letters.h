@@ -12,8 +12,8 @@ class DeadLetters {
  public:
   DeadLetters(Shard& shard, ClusterService& cluster);
 
-  // Makes one attempt for the first of these records, as many as fit a batch. `done` gets those whose letters all
-  // in-sync replicas have. It gets all of them if the group no longer wants letters. It runs later.
+  // Makes one attempt for the first of these records, as many as fit a batch. `done` gets those whose letters
+  // all in-sync replicas have. It gets all of them if the group no longer wants letters. It runs later.
   using Done = std::function<void(const Result<std::vector<share::Failed>>&)>;
   void write(const share::Key& key, const control::ShareSettings& settings, std::vector<share::Failed> failed,
              Done done);

@@ -18,8 +18,8 @@ class LetterAppend final : public replica::AppendObserver, public std::enable_sh
     if (partition->is_mirror || partition->is_restoring)
       return end(wire::ErrorCode::kInvalidRequest, "it is a mirror, or is being restored");
     Intake intake(*partition);
-    const auto staged =
-        partition->append(letters_.batch, replica::Acks::kAll, here.node().clock.wall_ms(), shared_from_this(), 0);
+    const auto staged = partition->append(letters_.batch, replica::Acks::kAll, here.node().clock.wall_ms(),
+                                          shared_from_this(), 0);
     if (!staged) return end(staged.error().code, staged.error().message);
     intake.add_to(here.traffic());
     here.schedule_write(*partition);
@@ -28,7 +28,8 @@ class LetterAppend final : public replica::AppendObserver, public std::enable_sh
  private:
   void on_append_done(uint32_t, wire::ErrorCode error, const storage::AppendInfo&) override { end(error); }
   void end(wire::ErrorCode error, std::string why = {}) {
-    home_.post([done = std::exchange(letters_.done, nullptr), error, why = std::move(why)] { done(error, why); });
+    home_.post(
+        [done = std::exchange(letters_.done, nullptr), error, why = std::move(why)] { done(error, why); });
   }
 
   Shard& home_;

@@ -31,7 +31,8 @@ tl::expected<SharePartition*, wire::ErrorCode> ShardShares::open(const std::stri
   if (const wire::ErrorCode error = why_not_served(id); error != wire::ErrorCode::kNone)
     return tl::unexpected(error);
   if (SharePartition* known = find(group, id)) return known;
-  const auto made = std::make_shared<SharePartition>(*this, *shard_.find_partition(id.topic, id.index), group);
+  const auto made =
+      std::make_shared<SharePartition>(*this, *shard_.find_partition(id.topic, id.index), group);
   partitions_.emplace(Key{id, made->key().group}, made);
   probe_.partitions.add(1);
   made->load();
@@ -47,7 +48,8 @@ void ShardShares::remove(const SharePartition& partition) {
 void ShardShares::release_all(const share::SessionState& ended) {
   for (const share::PartitionId& id : ended.partitions) {
     shard_.submit(shard_.node().shard_of(id.topic, id.index), [session = ended.session, id](Shard& there) {
-      if (SharePartition* partition = there.shares().find(session->group, id)) partition->release(session->holder);
+      if (SharePartition* partition = there.shares().find(session->group, id))
+        partition->release(session->holder);
     });
   }
 }

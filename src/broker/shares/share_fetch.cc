@@ -18,9 +18,11 @@ template <typename Message>
 share::Refusal check_share_request(const Request& request, const Message& message) {
   constexpr size_t kLongestMemberId = 36;
   if (control::level_of(*request.shard().image(), control::kShareVersionFeature) == 0)
-    return {wire::ErrorCode::kUnsupportedVersion,
-            "Share groups are off, because the cluster has share.version=0. Run `tributary feature upgrade`."};
-  if (message.group_id.value_or("").empty()) return {wire::ErrorCode::kInvalidRequest, "The group id is empty."};
+    return {
+        wire::ErrorCode::kUnsupportedVersion,
+        "Share groups are off, because the cluster has share.version=0. Run `tributary feature upgrade`."};
+  if (message.group_id.value_or("").empty())
+    return {wire::ErrorCode::kInvalidRequest, "The group id is empty."};
   if (!request.authorize(AclOperation::kRead, AclResource::group(*message.group_id)))
     return {wire::ErrorCode::kGroupAuthorizationFailed};
   const size_t length = message.member_id.value_or("").size();
@@ -31,11 +33,13 @@ share::Refusal check_share_request(const Request& request, const Message& messag
 
 // Neighbours of the same type become one. Returns what is wrong with the batches, if anything.
 template <typename AckBatch>
-std::string_view add_acks(const std::vector<AckBatch>& batches, share::AckType highest, std::vector<share::Ack>& acks) {
+std::string_view add_acks(const std::vector<AckBatch>& batches, share::AckType highest,
+                          std::vector<share::Ack>& acks) {
   for (const AckBatch& batch : batches) {
     const std::vector<int8_t>& types = batch.acknowledge_types;
     const Offset after = acks.empty() ? -1 : acks.back().last;
-    if (batch.first_offset <= after || batch.last_offset < batch.first_offset || batch.last_offset == INT64_MAX)
+    if (batch.first_offset <= after || batch.last_offset < batch.first_offset ||
+        batch.last_offset == INT64_MAX)
       return "The offsets of acknowledgements must ascend.";
     if (types.size() != 1 && std::ssize(types) != batch.last_offset - batch.first_offset + 1)
       return "Acknowledgements need one type, or one for each offset.";
@@ -43,7 +47,8 @@ std::string_view add_acks(const std::vector<AckBatch>& batches, share::AckType h
       const share::Ack ack{offset, types.size() == 1 ? batch.last_offset : offset, share::AckType{number}};
       if (ack.type < share::AckType::kGap || ack.type > highest)
         return "The type of an acknowledgement is unknown, or is a renewal without IsRenewAck.";
-      if (acks.empty() || acks.back().type != ack.type || acks.back().last + 1 != ack.first) acks.push_back(ack);
+      if (acks.empty() || acks.back().type != ack.type || acks.back().last + 1 != ack.first)
+        acks.push_back(ack);
       acks.back().last = ack.last;
       ++offset;
     }
@@ -60,11 +65,13 @@ ShareItems named_items(Request& request, const Message& message) {
     for (const auto& partition : topic.partitions) {
       const share::PartitionId id{topic.topic_id, partition.partition_index};
       ShareItem& item = items.try_emplace(id, ShareItem{id, true}).first->second;
-      const std::string_view fault = add_acks(partition.acknowledgement_batches,
-                                              renews ? share::AckType::kRenew : share::AckType::kReject, item.acks);
+      const std::string_view fault =
+          add_acks(partition.acknowledgement_batches,
+                   renews ? share::AckType::kRenew : share::AckType::kReject, item.acks);
       if (!fault.empty()) item.ack_refusal = {wire::ErrorCode::kInvalidRequest, fault};
       if (!may_renew && std::ranges::count(item.acks, share::AckType::kRenew, &share::Ack::type) > 0)
-        item.ack_refusal = {wire::ErrorCode::kInvalidRecordState, "The group has share.renew.acknowledge.enable=false."};
+        item.ack_refusal = {wire::ErrorCode::kInvalidRecordState,
+                            "The group has share.renew.acknowledge.enable=false."};
     }
   }
   return items;
@@ -73,8 +80,10 @@ ShareItems named_items(Request& request, const Message& message) {
 void refuse_unreadable(const Request& request, ShareItem& item) {
   const Access access = request.access();
   const control::TopicPtr topic = request.shard().image()->find_topic(item.id.topic);
-  wire::ErrorCode error = topic ? access.topic_error(AclOperation::kRead, topic->name) : wire::ErrorCode::kUnknownTopicId;
-  if (error == wire::ErrorCode::kNone && (item.id.index < 0 || item.id.index >= std::ssize(topic->partitions)))
+  wire::ErrorCode error =
+      topic ? access.topic_error(AclOperation::kRead, topic->name) : wire::ErrorCode::kUnknownTopicId;
+  if (error == wire::ErrorCode::kNone &&
+      (item.id.index < 0 || item.id.index >= std::ssize(topic->partitions)))
     error = wire::ErrorCode::kUnknownTopicOrPartition;
   if (error != wire::ErrorCode::kNone && !item.acks.empty()) item.ack_refusal = {error};
   if (error != wire::ErrorCode::kNone && std::exchange(item.fetches, false)) item.taken.error = error;
@@ -99,11 +108,12 @@ tl::expected<share::SessionState, share::Refusal> step_session(Request& request,
 }
 
 // The order of the partitions turns with the epoch, so that none starves.
-void run_share_operation(RequestPtr request, const share::SessionState& state, ShareItems items, int32_t epoch,
-                         ShareOperation::Limits limits, ShareOperation::Respond respond) {
+void run_share_operation(RequestPtr request, const share::SessionState& state, ShareItems items,
+                         int32_t epoch, ShareOperation::Limits limits, ShareOperation::Respond respond) {
   const bool fetches = limits.wish.records > 0 && epoch != share::kClosingEpoch;
   if (fetches || epoch == share::kClosingEpoch) {
-    for (const share::PartitionId& id : state.partitions) items.try_emplace(id, ShareItem{id}).first->second.fetches = fetches;
+    for (const share::PartitionId& id : state.partitions)
+      items.try_emplace(id, ShareItem{id}).first->second.fetches = fetches;
   }
   std::vector<ShareItem> all;
   all.reserve(items.size());
@@ -135,21 +145,24 @@ std::optional<std::string_view> message_of(const share::Refusal& refusal) {
   return refusal.message.empty() ? std::nullopt : std::optional(refusal.message);
 }
 
-void respond_to_share_fetch(Request& request, const share::Session& session, std::span<const ShareItem> items) {
+void respond_to_share_fetch(Request& request, const share::Session& session,
+                            std::span<const ShareItem> items) {
   struct Held {
     std::vector<net::BufferPtr> buffers;
     net::MemoryShare memory;
   };
   const auto held = std::make_shared<Held>();
   size_t sent = 0, kept = 0;
-  wire::ShareFetchResponse response{.acquisition_lock_timeout_ms = request.shard().shares().settings(session.group).lock_ms};
+  wire::ShareFetchResponse response{.acquisition_lock_timeout_ms =
+                                        request.shard().shares().settings(session.group).lock_ms};
   for (const ShareItem& item : items) {
     const SharePartition::Taken& taken = item.taken;
     if (!item.is_named && taken.error == wire::ErrorCode::kNone && taken.acquired.empty()) continue;
-    auto& answer = add_share_answer(request, response, item,
-                                    taken.error != wire::ErrorCode::kNone ? taken.error : item.ack_refusal.code);
+    auto& answer = add_share_answer(
+        request, response, item, taken.error != wire::ErrorCode::kNone ? taken.error : item.ack_refusal.code);
     answer.error_code = taken.error;
-    answer.acknowledge_error_code = static_cast<decltype(answer.acknowledge_error_code)>(item.ack_refusal.code);
+    answer.acknowledge_error_code =
+        static_cast<decltype(answer.acknowledge_error_code)>(item.ack_refusal.code);
     answer.acknowledge_error_message = message_of(item.ack_refusal);
     answer.records = taken.records;
     for (const share::Acquired& some : taken.acquired)
@@ -167,8 +180,10 @@ void respond_to_share_fetch(Request& request, const share::Session& session, std
   request.respond(response, {held});
 }
 
-void respond_to_share_acknowledge(Request& request, const share::Session& session, std::span<const ShareItem> items) {
-  wire::ShareAcknowledgeResponse response{.acquisition_lock_timeout_ms = request.shard().shares().settings(session.group).lock_ms};
+void respond_to_share_acknowledge(Request& request, const share::Session& session,
+                                  std::span<const ShareItem> items) {
+  wire::ShareAcknowledgeResponse response{.acquisition_lock_timeout_ms =
+                                              request.shard().shares().settings(session.group).lock_ms};
   for (const ShareItem& item : items) {
     if (!item.is_named) continue;
     auto& answer = add_share_answer(request, response, item, item.ack_refusal.code);
@@ -183,21 +198,27 @@ share::Refusal check_share_fetch(const wire::ShareFetchRequest& message, const S
     return !one.second.acks.empty() || one.second.ack_refusal.code != wire::ErrorCode::kNone;
   };
   if (message.share_session_epoch == share::kOpeningEpoch && std::ranges::any_of(items, has_acks))
-    return {wire::ErrorCode::kInvalidRequest, "The first request of a share session cannot acknowledge records."};
-  if (message.is_renew_ack && (message.max_bytes | message.min_bytes | message.max_records | message.max_wait_ms) != 0)
-    return {wire::ErrorCode::kInvalidRequest, "With IsRenewAck, the limits of bytes, records and time must be 0."};
+    return {wire::ErrorCode::kInvalidRequest,
+            "The first request of a share session cannot acknowledge records."};
+  if (message.is_renew_ack &&
+      (message.max_bytes | message.min_bytes | message.max_records | message.max_wait_ms) != 0)
+    return {wire::ErrorCode::kInvalidRequest,
+            "With IsRenewAck, the limits of bytes, records and time must be 0."};
   return {};
 }
 
 // A client would ask again at once.
-void refuse_after_wait(const RequestPtr& request, const share::Refusal& refusal, std::chrono::milliseconds wait) {
+void refuse_after_wait(const RequestPtr& request, const share::Refusal& refusal,
+                       std::chrono::milliseconds wait) {
   const auto timer = std::make_shared<net::TimerQueue::Handle>();
-  *timer = request->shard().timers().after(wait, [request, refusal, timer] { request->refuse(refusal.code, refusal.message); });
+  *timer = request->shard().timers().after(
+      wait, [request, refusal, timer] { request->refuse(refusal.code, refusal.message); });
 }
 
 ShareOperation::Limits limits_of(Request& request, const wire::ShareFetchRequest& message) {
-  const size_t most_bytes = std::min({static_cast<size_t>(std::max(message.max_bytes, 0)), request.quota().largest_fetch(),
-                                      request.node().network.limits.fetch_max_bytes});
+  const size_t most_bytes =
+      std::min({static_cast<size_t>(std::max(message.max_bytes, 0)), request.quota().largest_fetch(),
+                request.node().network.limits.fetch_max_bytes});
   return {{{}, message.max_records, message.batch_size, message.share_acquire_mode == kRecordLimitMode},
           std::min(static_cast<size_t>(std::max(message.min_bytes, 0)), most_bytes),
           most_bytes,
@@ -236,8 +257,10 @@ void share_acknowledge(RequestPtr request, const wire::ShareAcknowledgeRequest& 
   const share::Refusal refusal = check_share_request(*request, message);
   if (refusal.code != wire::ErrorCode::kNone) return request->refuse(refusal.code, refusal.message);
   if (message.share_session_epoch == share::kOpeningEpoch)
-    return request->refuse(wire::ErrorCode::kInvalidShareSessionEpoch, "Only ShareFetch opens a share session.");
-  const auto state = step_session(*request, {*message.group_id, *message.member_id, message.share_session_epoch});
+    return request->refuse(wire::ErrorCode::kInvalidShareSessionEpoch,
+                           "Only ShareFetch opens a share session.");
+  const auto state =
+      step_session(*request, {*message.group_id, *message.member_id, message.share_session_epoch});
   if (!state) return request->refuse(state.error().code, state.error().message);
   ShareItems items = named_items(*request, message);
   run_share_operation(std::move(request), *state, std::move(items), message.share_session_epoch, {},

@@ -1,6 +1,6 @@
-// One request of a share session: applies its acknowledgements, acquires records, and waits for both. It lives on
-// the connection's shard. In a round it goes from one partition's shard to the next, so that all partitions
-// share its limits.
+// One request of a share session: applies its acknowledgements, acquires records, and waits for both. It
+// lives on the connection's shard. In a round it goes from one partition's shard to the next, so that all
+// partitions share its limits.
 #pragma once
 #include "shard/request.h"
 #include "shares/share_partition.h"
@@ -8,7 +8,8 @@
 
 namespace tributary::broker {
 
-class ShareOperation final : public SharePartition::Waiter, public std::enable_shared_from_this<ShareOperation> {
+class ShareOperation final : public SharePartition::Waiter,
+                             public std::enable_shared_from_this<ShareOperation> {
  public:
   struct Item {
     share::PartitionId id;

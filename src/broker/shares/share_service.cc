@@ -20,7 +20,8 @@ std::vector<share::SessionState> ShareService::close_all_of(share::Sessions::Con
 void ShareService::show(MetricSink& sink) const {
   const auto sum = [&](auto member) {
     double total = 0;
-    for (const auto& shard : node_.shards) total += static_cast<double>((shard->shares().probe().*member).value());
+    for (const auto& shard : node_.shards)
+      total += static_cast<double>((shard->shares().probe().*member).value());
     return total;
   };
   const auto acknowledged = [&](const std::string& type, Counter ShareProbe::* member) {
@@ -37,8 +38,8 @@ void ShareService::show(MetricSink& sink) const {
                sum(&ShareProbe::expired_locks));
   sink.counter("tributary_share_dead_letters_total", "Dead letters that were written for share groups.", {},
                sum(&ShareProbe::dead_letters));
-  sink.gauge("tributary_share_partitions", "Pairs of a share group and a partition that this broker serves.", {},
-             sum(&ShareProbe::partitions));
+  sink.gauge("tributary_share_partitions", "Pairs of a share group and a partition that this broker serves.",
+             {}, sum(&ShareProbe::partitions));
   const Lock lock(mutex_);
   sink.gauge("tributary_share_sessions", "Open share sessions.", {}, static_cast<double>(sessions_.size()));
 }

@@ -36,7 +36,9 @@ tl::expected<Sessions::Stepped, Refusal> Sessions::step(const Step& step) {
   Stepped stepped;
   if (opens) {
     if (is_known) stepped.replaced = end(found);
-    found = sessions_.emplace(key, Entry{std::shared_ptr<Session>(new Session{key.first, Holder{++opened_}}), {}}).first;
+    found =
+        sessions_.emplace(key, Entry{std::shared_ptr<Session>(new Session{key.first, Holder{++opened_}}), {}})
+            .first;
   }
   Entry& entry = found->second;
   entry.next_epoch = step.epoch == INT32_MAX ? 1 : step.epoch + 1;

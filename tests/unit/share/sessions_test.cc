@@ -39,7 +39,8 @@ TEST_F(SessionsTest, LateClose_LeavesTheNewSession) {
   EXPECT_EQ(second->replaced->partitions, first->now.partitions);
   EXPECT_NE(second->now.session->holder, first->now.session->holder);
   EXPECT_THAT(sessions_.close_all_of(&old_), testing::IsEmpty());
-  EXPECT_EQ(sessions_.step({"g", "a", 1, &new_, {{{}, 4}}, {{{}, 2}}})->now.partitions, (PartitionIds{{{}, 3}, {{}, 4}}));
+  EXPECT_EQ(sessions_.step({"g", "a", 1, &new_, {{{}, 4}}, {{{}, 2}}})->now.partitions,
+            (PartitionIds{{{}, 3}, {{}, 4}}));
   EXPECT_THAT(sessions_.close_all_of(&new_), testing::SizeIs(1));
 }
 

@@ -16,7 +16,8 @@ constexpr Holder kAnn{1}, kBob{2};
 
 class WindowTest : public testing::Test {
  protected:
-  std::vector<Acquired> fetch(Holder holder, int32_t records, bool is_exact = false, int32_t batch_size = 500) {
+  std::vector<Acquired> fetch(Holder holder, int32_t records, bool is_exact = false,
+                              int32_t batch_size = 500) {
     const auto from = window_.next_offset(terms_);
     auto acquired = from ? window_.acquire(*from, log_, {holder, records, batch_size, is_exact}, terms_)
                          : std::vector<Acquired>();
@@ -120,11 +121,16 @@ class RandomQueue {
   void step() {
     const Holder holder{static_cast<uint64_t>(below(3)) + 1};
     const int64_t choice = below(40);
-    if (choice < 15) fetch(holder);
-    else if (choice < 30) acknowledge(holder);
-    else if (choice < 38) store();
-    else if (choice < 39) release(holder);
-    else lose_leader();
+    if (choice < 15)
+      fetch(holder);
+    else if (choice < 30)
+      acknowledge(holder);
+    else if (choice < 38)
+      store();
+    else if (choice < 39)
+      release(holder);
+    else
+      lose_leader();
     window_.check_invariants();
   }
 
@@ -158,7 +164,8 @@ class RandomQueue {
   void acknowledge(Holder holder) {
     std::vector<Ack> acks;
     for (const auto& [offset, owner] : held_) {
-      if (owner == holder && below(4) > 0) acks.push_back({offset, offset, static_cast<AckType>(1 + below(4))});
+      if (owner == holder && below(4) > 0)
+        acks.push_back({offset, offset, static_cast<AckType>(1 + below(4))});
     }
     ASSERT_TRUE(window_.acknowledge(holder, acks, terms_));
     for (const Ack& ack : acks) {
@@ -168,7 +175,8 @@ class RandomQueue {
   }
 
   void release(Holder holder) {
-    EXPECT_EQ(window_.release(holder, terms_), std::erase_if(held_, [&](const auto& one) { return one.second == holder; }));
+    EXPECT_EQ(window_.release(holder, terms_),
+              std::erase_if(held_, [&](const auto& one) { return one.second == holder; }));
   }
 
   void store() {
@@ -189,7 +197,8 @@ class RandomQueue {
 
   void lose_leader() {
     State state{.start = start_};
-    for (const auto& [offset, kept] : stored_) state.batches.push_back({offset, offset, kept.second, kept.first});
+    for (const auto& [offset, kept] : stored_)
+      state.batches.push_back({offset, offset, kept.second, kept.first});
     window_ = Window(state);
     held_.clear();
     unstored_.clear();

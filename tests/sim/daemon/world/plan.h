@@ -39,12 +39,33 @@ enum class Feature : uint8_t {
   kConsole,
 };
 
-inline constexpr auto kFeatureNames = std::to_array<std::string_view>(
-    {"tls",           "idempotence", "transactions",  "classic-groups", "consumer-groups", "streams-groups",
-     "compaction",    "retention",   "tiering",       "mirrors",        "gatherings",      "hourly-files",
-     "two-disks",     "no-node-ids", "moving-shards", "flush",          "odd-clients",     "schemas", "share-group",
-     "default-times", "replays",     "restores",      "moves",          "more-partitions", "topic-changes",
-     "settings",      "console"});
+inline constexpr auto kFeatureNames = std::to_array<std::string_view>({"tls",
+                                                                       "idempotence",
+                                                                       "transactions",
+                                                                       "classic-groups",
+                                                                       "consumer-groups",
+                                                                       "streams-groups",
+                                                                       "compaction",
+                                                                       "retention",
+                                                                       "tiering",
+                                                                       "mirrors",
+                                                                       "gatherings",
+                                                                       "hourly-files",
+                                                                       "two-disks",
+                                                                       "no-node-ids",
+                                                                       "moving-shards",
+                                                                       "flush",
+                                                                       "odd-clients",
+                                                                       "schemas",
+                                                                       "share-group",
+                                                                       "default-times",
+                                                                       "replays",
+                                                                       "restores",
+                                                                       "moves",
+                                                                       "more-partitions",
+                                                                       "topic-changes",
+                                                                       "settings",
+                                                                       "console"});
 
 struct Features : std::bitset<kFeatureNames.size()> {
   bool has(Feature feature) const { return test(static_cast<size_t>(feature)); }
