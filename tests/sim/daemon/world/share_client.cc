@@ -12,7 +12,7 @@ namespace {
 template <typename Fetched>
 void add_deliveries(const Partition& partition, const Fetched& fetched, std::vector<Delivery>& deliveries) {
   std::map<Offset, Seen> records;
-  for (ByteView rest = fetched.records; const auto batch = wire::BatchView::parse(rest);
+  for (ByteView rest = fetched.records.value_or(ByteView()); const auto batch = wire::BatchView::parse(rest);
        rest = rest.subspan(batch->size())) {
     if (batch->is_control()) continue;
     for (const Seen& seen : records_of(*batch)) records[seen.offset] = seen;
