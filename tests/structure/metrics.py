@@ -90,7 +90,8 @@ def real_scrape(work: pathlib.Path) -> str:
             "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;",
     }
     with Daemon(options_for(settings), work / "log").ready():
-        for command in "topic create orders", "quota set --each-user producer_byte_rate=1000", "produce orders":
+        for command in ("topic create orders", "group seek workers --share --topics orders --to start",
+                        "quota set --each-user producer_byte_rate=1000", "produce orders"):
             subprocess.run([BIN / "tributary", "-X", plain, *command.split()], input=b"x" * 11_500, stdout=subprocess.DEVNULL, check=True)
         push_metrics(plain)
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{admin}/metrics") as answer:
