@@ -86,6 +86,7 @@ void restart_all_in_turn(const ClosedSite& closed) {
 void closed_and_starved(Site& site) {
   const ClosedSite closed(site, NodeLogin::kScram);
   starve(site, kAll, 100 * kMillisecond);
+  EVENTUALLY(site.cluster.tool("cluster health"));
   restart_all_in_turn(closed);
 }
 
