@@ -197,8 +197,9 @@ void streams_group_heartbeat(RequestPtr request, wire::StreamsGroupHeartbeatRequ
 }
 
 // Kafka hands these descriptions to a plug-in (KIP-1331). Without one it asks no member for them.
-void streams_topology_update(RequestPtr request,
+void streams_topology_update(RequestPtr taken,
                              const wire::StreamsGroupTopologyDescriptionUpdateRequest& message) {
+  const RequestPtr request = std::move(taken);
   if (admit_heartbeat(*request, GroupType::kStreams, message.group_id))
     request->refuse(ErrorCode::kUnsupportedVersion, "This broker keeps no descriptions of topologies.");
 }

@@ -131,7 +131,8 @@ void change_share_offsets(RequestPtr request, Message& message, AclOperation on_
 }  // namespace
 
 // As in Kafka, any broker answers for partitions that the request names.
-void describe_share_group_offsets(RequestPtr request, const wire::DescribeShareGroupOffsetsRequest& message) {
+void describe_share_group_offsets(RequestPtr taken, const wire::DescribeShareGroupOffsetsRequest& message) {
+  const RequestPtr request = std::move(taken);
   Shard& home = request->shard();
   if (const std::string why = why_protocol_is_off(home, group::GroupType::kShare); !why.empty())
     return request->refuse(ErrorCode::kUnsupportedVersion, why);

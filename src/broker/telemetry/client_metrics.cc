@@ -93,7 +93,8 @@ telemetry::Demand ClientMetrics::demand_for(Request& request, const Uuid& instan
                                subscriptions_in(*request.shard().image())->valid);
 }
 
-void ClientMetrics::serve(RequestPtr request, const wire::GetTelemetrySubscriptionsRequest& message) {
+void ClientMetrics::serve(RequestPtr taken, const wire::GetTelemetrySubscriptionsRequest& message) {
+  const RequestPtr request = std::move(taken);
   Uuid instance = message.client_instance_id;
   if (instance.is_zero()) {
     const Lock lock(mutex_);
