@@ -75,12 +75,13 @@ void Rules::update(const Entry& entry, const std::function<void(Entries&)>& chan
   if (type >= kTypes || (!is_literal && rule.pattern != AclPattern::kPrefixed)) return;
   by_resource_[type].update(rule.resource_name, [&](Patterns& patterns) {
     (is_literal ? patterns.literal : patterns.prefixed).update(rule.principal, [&](auto& by_host) {
-      by_host.update(host_key(rule.host), change);
+      by_host.update(host_key(rule.host), std::cref(change));
     });
   });
   if (!grants_writing(rule)) return;
   writers_.update(rule.principal, [&](auto& by_host) {
-    by_host.update(host_key(rule.host), [&](ById& by_id) { by_id.update(key_of(entry.id), change); });
+    by_host.update(host_key(rule.host),
+                   [&](ById& by_id) { by_id.update(key_of(entry.id), std::cref(change)); });
   });
 }
 
