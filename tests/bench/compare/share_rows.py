@@ -63,7 +63,7 @@ def steady(cluster: Quorum, records: int, rate: int) -> Figures:
 
 
 def share_coordinator(cluster: Quorum, partition: int) -> int:
-    key = compact(f"bench:{described(cluster)['id']}:{partition}")
+    key = compact(f"bench:{described(cluster)['topic_id']}:{partition}")
     return struct.unpack_from(">i", ask_all(cluster, FIND_COORDINATOR, 6, [b"\0\2\2" + key + b"\0"])[0], 6 + len(key))[0]
 
 
@@ -84,7 +84,7 @@ def idle_partitions(broker: Broker) -> Figures:
     """100 groups have a session each on 100 partitions."""
     groups, partitions = [f"group-{n}" for n in range(100)], 100
     tool(broker, "topic", "create", "bench", "-p", str(partitions))
-    topic = base64.urlsafe_b64decode(described(broker)["id"] + "==")
+    topic = base64.urlsafe_b64decode(described(broker)["topic_id"] + "==")
     until("there is a coordinator", lambda: coordinator_of(broker, groups[0], GROUP) > 0)
 
     def open_sessions(names: list[str], stack: contextlib.ExitStack) -> None:
