@@ -77,7 +77,7 @@ TEST_F(AdminSurface, ConfigsOfGroups_NoneSet_AreTheBrokers) {
   const auto reply = client_.call<wire::DescribeConfigsResponse>(request, 4);
   ASSERT_TRUE(reply);
   EXPECT_EQ(reply->results.at(0).error_code, ErrorCode::kNone);
-  ASSERT_EQ(reply->results[0].configs.size(), 19u);
+  ASSERT_EQ(reply->results[0].configs.size(), 21u);
   EXPECT_EQ(reply->results[0].configs[2].name, "consumer.session.timeout.ms");
   EXPECT_EQ(reply->results[0].configs[2].value, "45000");
 }
