@@ -31,6 +31,12 @@ void show_client(MetricSink& sink, const telemetry::ClientReport& client) {
   }
 }
 
+// A client may have a series for the topic, and one of the same name for all its topics.
+std::string labels_with_topic(const telemetry::SeriesKey& key) {
+  if (key.topic.empty()) return key.labels;
+  return "topic=" + key.topic + (key.labels.empty() ? "" : ",") + key.labels;
+}
+
 }  // namespace
 
 std::vector<telemetry::ReportPtr> ClientMetrics::current_reports() {
@@ -59,8 +65,8 @@ reports::Activity<reports::ClientMetric> ClientMetrics::tell(const reports::Some
       if (key.topic.empty() ? !is_named : key.topic != asked.topic) continue;
       told.is_partial = told.items.size() == kMostRows;
       if (told.is_partial) return told;
-      told.items.push_back({client->instance, client->client_id, client->software, key.name, key.labels,
-                            point.value, now_ms() - client->pushed_ms});
+      told.items.push_back({client->instance, client->client_id, client->software, key.name,
+                            labels_with_topic(key), point.value, now_ms() - client->pushed_ms});
     }
   }
   return told;

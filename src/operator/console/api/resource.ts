@@ -6,6 +6,7 @@ import { Store } from "./store";
 export interface Resource<T> {
   data?: T;
   time?: number;
+  notes?: string[];
   failures?: string[];
   error?: ApiError;
 }
@@ -58,8 +59,8 @@ class Poller {
     this.isOutdated = false;
     try {
       const options = { signal: this.running.signal, isPoll: true, timeoutMs: 35_000 };
-      const { result, failures } = await request({ method: "GET", path: this.path }, options);
-      this.store.set({ data: result, failures, time: Date.now() });
+      const { result, notes, failures } = await request({ method: "GET", path: this.path }, options);
+      this.store.set({ data: result, notes, failures, time: Date.now() });
     } catch (error) {
       this.store.set({ ...this.store.get(), error: asApiError(error) });
     }

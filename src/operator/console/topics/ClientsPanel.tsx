@@ -1,11 +1,13 @@
 import { pathOf } from "../api/client";
-import { useResource } from "../api/resource";
+import { Resource, useResource } from "../api/resource";
 import { ClientMetric, TopicClients, TopicConsumer, TopicProducer } from "../api/schema";
 import { href } from "../app/route";
 import { GroupState } from "../groups/group";
 import { ReasonCell } from "../groups/reason";
 import { bytesPerSecond, integer, milliseconds, perSecond, seconds, UNKNOWN } from "../text/format";
+import { Text } from "../text/Text";
 import { LocalTable, SearchBox, useListing } from "../ui/lists";
+import { Notices } from "../ui/Notice";
 import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { NameLink } from "../ui/View";
@@ -70,7 +72,11 @@ const METRICS: Column<ClientMetric>[] = [
     look: "prose",
     sort: "client",
     by: (one) => one.client_id,
-    cell: (one) => <span title={`Instance ${one.client_instance_id}`}>{one.client_id || UNKNOWN}</span>,
+    cell: (one) => (
+      <span title={`Instance ${one.client_instance_id}`}>
+        <Text>{one.client_id || UNKNOWN}</Text>
+      </span>
+    ),
   },
   { title: "Software", look: "minor", cell: ({ software }) => software },
   {
@@ -91,9 +97,40 @@ const METRICS: Column<ClientMetric>[] = [
   { title: "Pushed", look: "number minor", cell: ({ age_ms }) => ago(age_ms) },
 ];
 
+function MetricsPanel({ clients }: { clients: Resource<TopicClients> }) {
+  const pushed = useListing("metrics-");
+  return (
+    <Panel
+      title="Metrics of clients"
+      detail="As they report them"
+      of={clients}
+      tools={<SearchBox label="Search metrics" listing={pushed} />}
+    >
+      {({ metrics }) => (
+        <>
+          <Notices tone="info" lines={clients.notes} />
+          <LocalTable
+            label="Metrics of clients"
+            listing={pushed}
+            rows={metrics}
+            columns={METRICS}
+            textOf={({ client_id, name, labels }) => `${client_id} ${name} ${labels}`}
+            empty={
+              <p className="nothing">
+                No client of this topic reports metrics. Add a subscription with <code>kafka-client-metrics.sh</code>,
+                and then start the clients.
+              </p>
+            }
+          />
+        </>
+      )}
+    </Panel>
+  );
+}
+
 export function ClientsPanel({ topic }: { topic: string }) {
   const clients = useResource<TopicClients>(pathOf("topics", topic, "/clients"), 3000);
-  const [readers, writers, pushed] = [useListing("groups-"), useListing("producers-"), useListing("metrics-")];
+  const [readers, writers] = [useListing("groups-"), useListing("producers-")];
   const isWhole = !clients.failures?.length;
   return (
     <>
@@ -134,28 +171,7 @@ export function ClientsPanel({ topic }: { topic: string }) {
           />
         )}
       </Panel>
-      <Panel
-        title="Metrics of clients"
-        detail="As they report them"
-        of={clients}
-        tools={<SearchBox label="Search metrics" listing={pushed} />}
-      >
-        {({ metrics }) => (
-          <LocalTable
-            label="Metrics of clients"
-            listing={pushed}
-            rows={metrics}
-            columns={METRICS}
-            textOf={({ client_id, name, labels }) => `${client_id} ${name} ${labels}`}
-            empty={
-              <p className="nothing">
-                No client of this topic reports metrics. Add a subscription with <code>kafka-client-metrics.sh</code>,
-                and then start the clients.
-              </p>
-            }
-          />
-        )}
-      </Panel>
+      <MetricsPanel clients={clients} />
     </>
   );
 }

@@ -3,6 +3,7 @@ import { startCluster } from "../harness/cluster.mjs";
 import { produceLetters } from "../harness/data.mjs";
 import { apply, checkChange, dialog, field, group, link, listed } from "../harness/page.mjs";
 import { press, preview, region, shows } from "../harness/page.mjs";
+import { rejectAll } from "../harness/protocol.mjs";
 import { becomes } from "../harness/wait.mjs";
 
 const QUOTED = `no "price" in the customer's \\ order`;
@@ -46,6 +47,23 @@ export const tests = {
         await cluster.deleteRecords("orders");
       },
     });
+  },
+
+  async "sends back what a share group has rejected"({ cluster, open }) {
+    await cluster.createTopic("tasks");
+    await cluster.createTopic("dlq.tasks", "-p", 1, "-c", "errors.deadletterqueue.group.enable=true");
+    const configs = ["topic.name=dlq.tasks", "copy.record.enable=true"].map((one) => `errors.deadletterqueue.${one}`);
+    await cluster.tool("config", "set", "--group", "workers", ...configs);
+    await cluster.produce("tasks", ["a", "b"]);
+    await rejectAll(cluster, "workers", "tasks");
+    await becomes(() => cluster.values("dlq.tasks"), ["a", "b"]);
+    const page = await open(cluster.url("dead-letters"));
+    await link(page, "dlq.tasks").click();
+    await shows(region(page, "From tasks"), "2 records, 1 reason");
+    await press(page, "Send back: Offset rejected by client.");
+    await preview(page);
+    await press(dialog(page), "Send back");
+    await becomes(() => cluster.values("tasks"), ["a", "b", "a", "b"]);
   },
 
   async "does not send letters without records back"({ cluster, open }) {
