@@ -3,6 +3,7 @@
 #include "os/network.h"
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"
+#include "scenarios/shares/worker.h"
 
 namespace tributary::sim::daemon::alerts {
 namespace {
@@ -239,6 +240,39 @@ void stuck_consumers(Site& site) {
   prometheus.is_silent();
 }
 
+Prometheus watch_share_group(Site& site) {
+  site.settings["group.lag.interval.ms"] = "5000";
+  site.start_alone();
+  site.tool("topic create jobs");
+  site.tool("group seek workers --share --topics jobs --to start");
+  return {site, {1}};
+}
+
+void stuck_share_group(Site& site) {
+  const Prometheus prometheus = watch_share_group(site);
+  site.produce("jobs", Range{0, 100});
+  os::sleep(16 * kMinute);
+  prometheus.fires({"ConsumerGroupBehind"});
+  site.tool("topic trim-prefix jobs -o end --no-confirm");
+  prometheus.fires({"ConsumerLostRecords"}, 30);
+  site.tool("group seek workers --to end");
+  prometheus.is_silent();
+}
+
+void blocked_dead_letters(Site& site) {
+  const Prometheus prometheus = watch_share_group(site);
+  site.tool("config set --group workers errors.deadletterqueue.topic.name=dlq.jobs");
+  site.produce("jobs", {"poison"});
+  Worker worker(site);
+  EXPECT(worker.take() == "0" && worker.reject(0, 0));
+  prometheus.fires({"NodeNeedsAttention"});
+  os::sleep(16 * kMinute);
+  prometheus.fires({"NodeNeedsAttention", "ConsumerGroupBehind"});
+  site.tool("topic create dlq.jobs -c errors.deadletterqueue.group.enable=true");
+  EVENTUALLY(worker.start() == 1);
+  prometheus.is_silent();
+}
+
 void open_transaction(Site& site) {
   site.start_alone();
   site.tool("topic create orders");
@@ -362,7 +396,8 @@ const Subject kSubject("alerts", {SCENARIO(dead_nodes),           SCENARIO(vanis
                                   SCENARIO(open_transaction),     SCENARIO(store_down),
                                   SCENARIO(lost_object),          SCENARIO(cut_link),
                                   SCENARIO(paused_link),          SCENARIO(loss_before_the_first_scrape),
-                                  SCENARIO(refused_topic)});
+                                  SCENARIO(refused_topic),        SCENARIO(stuck_share_group),
+                                  SCENARIO(blocked_dead_letters)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::alerts
