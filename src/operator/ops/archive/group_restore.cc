@@ -100,6 +100,11 @@ class GroupRestorer {
       if (is_wanted(group)) TRIBUTARY_TRY(restore_group(group, OffsetKind::kCommitted, archived));
     for (const auto& [group, archived] : read.starts.groups(std::move(names)))
       if (is_wanted(group)) TRIBUTARY_TRY(restore_group(group, OffsetKind::kShareStart, archived));
+    if (!share_groups_.empty())
+      session_.report.note(fmt::format(
+          "the archive has no configs of share groups. Without its topic for dead letters, a group skips the "
+          "records that fail. So check these with 'config list --group' before you start their members: {}",
+          fmt::join(share_groups_, ", ")));
     return {};
   }
 
@@ -212,12 +217,14 @@ class GroupRestorer {
         session_.report.failure(fmt::format("{}: {}-{}", group, id.first, id.second), code, advice);
       restored.push_back({group, id, offset, code});
     }
+    if (kind == OffsetKind::kShareStart) share_groups_.insert(group);
     return {};
   }
 
   Session& session_;
   GroupTopics topics_;
   std::map<std::string, std::vector<StoredTopic>> namesakes_;  // what the archive has, by name
+  std::set<std::string> share_groups_;                         // that were given start offsets
 };
 
 void report_left_out(Session& session, const GroupRestoreOptions& options, const LeftOut& left_out,

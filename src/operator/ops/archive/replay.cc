@@ -166,11 +166,11 @@ void comment_on_parts(Session& session, const ReplayOptions& options, const Repl
     session.report.note("these offsets are counted before the filter; fewer records may be copied");
 }
 
-// Returns the filter that the replay runs with.
+// Returns the filter that the replay runs with. A topic whose configs are unknown may have such letters.
 Result<std::string> without_bare_letters(Session& session, const ReplayOptions& options) {
   const auto takes_letters = read_config(session.cluster(), {ConfigResource::Type::kTopic, options.topic},
                                          "errors.deadletterqueue.group.enable");
-  if (to_lower(takes_letters.value_or("")) != "true") return options.filter;
+  if (takes_letters && to_lower(*takes_letters) != "true") return options.filter;
   if (!options.filter.empty()) TRIBUTARY_TRY(link::Filter::compile(options.filter));
   session.report.note(fmt::format("dead letters without key and value are left out, if there are any: {}",
                                   kWhyLettersAreBare));

@@ -4,6 +4,8 @@
 
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"
+#include "scenarios/platform.h"
+#include "scenarios/shares/worker.h"
 #include "tributary/wire/messages/share_group_heartbeat.h"
 
 namespace tributary::sim::daemon::share_offsets {
@@ -65,7 +67,8 @@ void verbs_and_lag(Site& site) {
   EXPECT(site.json("group list").empty());
 }
 
-void bare_letters_are_not_sent_back(Site& site) {
+// The first letter is bare.
+void start_with_letters(Site& site) {
   site.start_alone();
   site.tool("topic create jobs -p 1");
   site.tool("topic create dlq.jobs -p 1 -c errors.deadletterqueue.group.enable=true");
@@ -73,8 +76,41 @@ void bare_letters_are_not_sent_back(Site& site) {
   ask_admin_port(site, 1, "POST", "/v1/topics/dlq.jobs/records", letter);
   letter["value"] = "whole";
   ask_admin_port(site, 1, "POST", "/v1/topics/dlq.jobs/records", letter);
+}
+
+void send_letters_back(const Operator& site) {
   says(site.attempt("replay dlq.jobs --into jobs --wait"), 0, {"without key and value are left out"});
   site.expect_records("jobs", {"whole"});
+}
+
+void bare_letters_are_not_sent_back(Site& site) {
+  start_with_letters(site);
+  send_letters_back(site);
+}
+
+void letters_whose_configs_are_hidden(Site& site) {
+  site.settings["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+  site.settings["allow.everyone.if.no.acl.found"] = "true";
+  start_with_letters(site);
+  site.tool("acl add ANONYMOUS --operation read --topic dlq.jobs");
+  EVENTUALLY(!site.attempt("config list --topic dlq.jobs"));
+  send_letters_back(site);
+}
+
+void mirror_of_letters(Site& site) {
+  start_with_letters(site);
+  site.start_alone(4);
+  const Operator source = site.via(1), target = site.via(4);
+  const auto takes_letters = [&] {
+    return has(target.attempt("config list --topic dlq.jobs").output, "errors.deadletterqueue.group.enable");
+  };
+  link(site, 4, "eu", 1, R"({"topics": "dlq.jobs"})");
+  EVENTUALLY(takes_letters());
+  target.expect_records("dlq.jobs", source.read("dlq.jobs"));
+  target.tool("topic create jobs -p 1");
+  send_letters_back(target);
+  source.tool("config unset --topic dlq.jobs errors.deadletterqueue.group.enable");
+  EVENTUALLY(!takes_letters());
 }
 
 // The leaders of the partitions each bring their own offsets.
@@ -113,9 +149,13 @@ void gathering_translates(Site& site) {
              start_of(target, "workers", "all") == target.committed("readers", "all"));
 }
 
+client::Cluster connect_to(const Site& site, int node) {
+  return client::Cluster({client::parse_addresses(site.address(node)).value(), std::chrono::seconds(5)});
+}
+
 // It never fetches, and stays for its session's timeout.
 void join_workers(const Site& site, int node) {
-  client::Cluster cluster({client::parse_addresses(site.address(node)).value(), std::chrono::seconds(5)});
+  client::Cluster cluster = connect_to(site, node);
   wire::ShareGroupHeartbeatRequest request{.group_id = "workers", .member_id = "member"};
   request.subscribed_topic_names.emplace().emplace_back("jobs");
   const auto answer = cluster.ask<wire::ShareGroupHeartbeatResponse>(node, request);
@@ -199,11 +239,99 @@ void cluster_is_lost(Site& site) {
   EXPECT(start_of(site, "idle", "orders") == 40 && start_of(site, "busy", "orders") == 70);
 }
 
+// The region archives the jobs 0 to 99. The group's state is archived although the list does not name it.
+void begin_with_jobs(Platform& platform) {
+  platform.cluster("eu")["topics"]["jobs"] = {{"partitions", 1}};
+  platform.cluster("eu")["archive"]["topics"] = "bids,orders,jobs,__consumer_offsets";
+  platform.use_archive();
+  platform.begin();
+  platform.at("eu").tool("config set --group workers share.auto.offset.reset=earliest");
+  platform.at("eu").produce("jobs", Range{0, 100});
+}
+
+void start_empty(Site& site, const Platform& platform, const std::string& name) {
+  platform.lose(name);
+  admit_all();
+  site.start(Platform::nodes(name));
+  EVENTUALLY(platform.at(name).attempt("topic describe bids --timeout 2s"));
+}
+
+void expect_jobs(Worker& worker, const Words& wanted) {
+  Words got;
+  const auto take_more = [&] {
+    worker.take();
+    got.insert(got.end(), worker.values.begin(), worker.values.end());
+    return got.size() >= wanted.size();
+  };
+  EVENTUALLY(take_more());
+  EXPECT(got == wanted);
+}
+
+// The recovered group has lost its configs, so without a start offset it would begin at the end.
+void region_is_recovered(Site& site) {
+  Platform platform(site);
+  begin_with_jobs(platform);
+  Worker first(connect_to(site, 1));
+  expect_jobs(first, Range{0, 100});
+  EXPECT(first.accept(0, 39) && first.accept(50, 59));
+  platform.wait_until_archived("eu");
+  start_empty(site, platform, "eu");
+  platform.at("eu").produce("jobs", Range{100, 110});
+  says(platform.run("recover", "eu"), 0, {"no configs of share groups", "workers"});
+  Worker second(connect_to(site, 1));
+  expect_jobs(second, Range{40, 110});
+  EXPECT(second.accept(40, 69));
+  platform.wait_until_archived("eu");
+  start_empty(site, platform, "eu");
+  says(platform.run("recover", "eu"), 0);
+  Worker third(connect_to(site, 1));
+  expect_jobs(third, Range{70, 110});
+}
+
+// New jobs get the offsets of lost ones that the group has finished.
+void start_is_beyond_the_recovered_records(Site& site) {
+  Platform platform(site);
+  begin_with_jobs(platform);
+  const Operator eu = platform.at("eu");
+  platform.wait_until_archived("eu");
+  deny("PUT", "/jobs");
+  eu.produce("jobs", Range{100, 120});
+  Worker first(connect_to(site, 1));
+  expect_jobs(first, Range{0, 120});
+  EXPECT(first.accept(0, 119));
+  os::sleep(10 * kSecond);
+  start_empty(site, platform, "eu");
+  eu.produce("jobs", Range{500, 530});
+  says(platform.run("recover", "eu"), 0, {"gets that instead of 120"});
+  Worker second(connect_to(site, 1));
+  expect_jobs(second, Range{500, 530});
+}
+
+void centre_is_recovered(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.begin();
+  const Operator eu = platform.at("eu"), central = platform.at("central");
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{0, 100});
+  for (const char* topic : {"eu.orders", "bids"}) {
+    EVENTUALLY(platform.values("central", topic).size() == 100);
+    seek(central, "workers", topic, 70);
+  }
+  platform.wait_until_archived("central");
+  start_empty(site, platform, "central");
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{100, 120});
+  says(platform.run("recover", "central"), 0);
+  EXPECT(start_of(central, "workers", "eu.orders") == 70 && start_of(central, "workers", "bids") == 70);
+}
+
 const Subject kSubject("share-offsets",
                        {SCENARIO(verbs_and_lag), SCENARIO(bare_letters_are_not_sent_back),
+                        SCENARIO(letters_whose_configs_are_hidden), SCENARIO(mirror_of_letters),
                         SCENARIO(link_into_a_cluster), SCENARIO(gathering_translates),
                         SCENARIO(group_with_members_is_left_alone), SCENARIO(failover_and_back),
-                        SCENARIO(topic_deleted_by_mistake), SCENARIO(cluster_is_lost)});
+                        SCENARIO(topic_deleted_by_mistake), SCENARIO(cluster_is_lost),
+                        SCENARIO(region_is_recovered), SCENARIO(start_is_beyond_the_recovered_records),
+                        SCENARIO(centre_is_recovered)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::share_offsets
