@@ -13,6 +13,14 @@ using wire::share_state::ShareUpdateValue;
 
 constexpr int16_t kSnapshotKeyType = 0, kUpdateKeyType = 1;
 
+// The records of many keys wait together for the view, and a writer's buffer has several times their size.
+template <typename Message>
+std::vector<uint8_t> encode_tightly(int16_t prefix, const Message& message) {
+  std::vector<uint8_t> bytes = coordinator::prefixed(prefix, message, 0);
+  bytes.shrink_to_fit();
+  return bytes;
+}
+
 template <typename Value>
 std::vector<uint8_t> encode_stored(const StoredState& stored) {
   Value value{.snapshot_epoch = stored.snapshot_epoch,
@@ -25,7 +33,7 @@ std::vector<uint8_t> encode_stored(const StoredState& stored) {
     value.create_timestamp = stored.created;
     value.write_timestamp = stored.written;
   }
-  return coordinator::prefixed(0, value, 0);
+  return encode_tightly(0, value);
 }
 
 template <typename Value>
@@ -62,8 +70,8 @@ Result<bool> read_key_type(wire::Reader& in) {
 coordinator::Record to_record(const Key& key, const StateRecord& record) {
   const ShareSnapshotKey name{key.group, key.topic, key.partition};
   if (record.kind == StateRecord::Kind::kUpdate)
-    return {coordinator::prefixed(kUpdateKeyType, name, 0), encode_stored<ShareUpdateValue>(record.value)};
-  coordinator::Record encoded{coordinator::prefixed(kSnapshotKeyType, name, 0), std::nullopt};
+    return {encode_tightly(kUpdateKeyType, name), encode_stored<ShareUpdateValue>(record.value)};
+  coordinator::Record encoded{encode_tightly(kSnapshotKeyType, name), std::nullopt};
   if (record.kind == StateRecord::Kind::kSnapshot)
     encoded.value = encode_stored<ShareSnapshotValue>(record.value);
   return encoded;

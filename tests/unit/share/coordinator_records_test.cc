@@ -36,6 +36,14 @@ StateRecord any_state_record(Random& random) {
   return {StateRecord::Kind::kUpdate, value};
 }
 
+TEST(ShareStateRecords, HoldNoSpareMemory) {
+  for (const auto kind : {StateRecord::Kind::kSnapshot, StateRecord::Kind::kUpdate}) {
+    const coordinator::Record encoded = to_record(key_of_kafka(), {kind});
+    EXPECT_EQ(encoded.key.capacity(), encoded.key.size());
+    EXPECT_EQ(encoded.value->capacity(), encoded.value->size());
+  }
+}
+
 TEST(ShareStateRecords, HaveKafkasBytes) {
   const std::vector<StateBatch> batches{{8, 12, RecordState::kAcknowledged, 1}};
   expect_bytes_of_kafka({StateRecord::Kind::kSnapshot, {{2, 3, 4, 5, batches}, 1, 6, 7}}, "0000",
