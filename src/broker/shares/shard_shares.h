@@ -23,6 +23,7 @@ class ShardShares final : public ShardPart {
   ShareService& service() const { return service_; }
   ShareProbe& probe() { return probe_; }
   DeadLetters& dead_letters() { return dead_letters_; }
+  ReadAheads& read_aheads() { return read_aheads_; }
   // The result is valid until the next call.
   const control::ShareSettings& settings(std::string_view group);
 
@@ -49,6 +50,7 @@ class ShardShares final : public ShardPart {
   ShareService& service_;
   ShareProbe probe_;
   DeadLetters dead_letters_;
+  ReadAheads read_aheads_;
   std::map<Key, std::shared_ptr<SharePartition>> partitions_;
   std::map<std::string, control::ShareSettings, std::less<>> settings_;  // of the present image
 };

@@ -72,7 +72,7 @@ void SharePartition::acquire(const ShareRecords& records, const share::Wish& wis
 
 // Returns no bytes if they have to be loaded first, or if the records are gone.
 Result<ShareRecords> SharePartition::read(Offset from, size_t bytes) {
-  if (const auto ahead = std::move(read_ahead_); ahead && (!*ahead || (*ahead)->from == from))
+  if (auto ahead = owner_.read_aheads().take(this); ahead && (!*ahead || (*ahead)->from == from))
     return std::move(*ahead);
   const Offset end = readable_end();
   const auto isolation = owner_.settings(key_.group).reads_committed ? storage::Isolation::kCommitted
@@ -122,7 +122,7 @@ void SharePartition::read_in_background(storage::ReadPlan plan, Offset from) {
 
 void SharePartition::read_ended(Result<ShareRecords> records) {
   is_reading_ = false;
-  read_ahead_ = std::make_unique<Result<ShareRecords>>(std::move(records));
+  owner_.read_aheads().put(this, std::move(records));
   pass_on();
 }
 

@@ -261,6 +261,7 @@ void SharePartition::end(wire::ErrorCode error) {
   TRIBUTARY_ASSERT(partition_ != nullptr);
   partition_ = nullptr;
   hook_.unlink();
+  owner_.read_aheads().take(this);
   if (letter_pause_.count() > 0) shard().node().problems.clear(kDeadLettersBlocked, key_.text());
   tell(std::exchange(in_this_write_, {}), {error});
   tell(std::exchange(in_next_write_, {}), {error});

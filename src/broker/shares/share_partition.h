@@ -105,8 +105,7 @@ class SharePartition final : public replica::ProgressObserver,
   replica::ProgressHook hook_;
   bool is_waking_ = false;
   bool is_reading_ = false;
-  std::unique_ptr<Result<ShareRecords>> read_ahead_;  // for the next take()
-  size_t bytes_per_offset_ = 0;                       // of the last read
+  size_t bytes_per_offset_ = 0;  // of the last read
 
   bool is_storing_ = false;
   std::vector<Stored> in_this_write_, in_next_write_;

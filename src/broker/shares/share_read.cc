@@ -67,6 +67,25 @@ ByteView ShareRecords::part(Offset first, Offset last) const {
   return bytes.subspan(before, size);
 }
 
+void ReadAheads::put(Reader reader, Result<ShareRecords> records) {
+  constexpr size_t kMostReads = 32, kMostBytes = 64 << 20;
+  const size_t bytes = records ? records->bytes.size() : 0;
+  take(reader);
+  while (entries_.size() >= kMostReads || (!entries_.empty() && bytes_ + bytes > kMostBytes))
+    take(entries_.front().reader);
+  entries_.push_back({reader, bytes, std::move(records)});
+  bytes_ += bytes;
+}
+
+std::optional<Result<ShareRecords>> ReadAheads::take(Reader reader) {
+  const auto found = std::ranges::find(entries_, reader, &Entry::reader);
+  if (found == entries_.end()) return std::nullopt;
+  Result<ShareRecords> records = std::move(found->records);
+  bytes_ -= found->bytes;
+  entries_.erase(found);
+  return records;
+}
+
 Result<SharePlan> plan_share_read(Shard& shard, const replica::Partition& partition,
                                   const storage::ReadRequest& request, const std::function<void()>& loaded) {
   const storage::Log& log = partition.log();

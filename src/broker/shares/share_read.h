@@ -1,5 +1,7 @@
 // Reads a partition for share groups, from its log or from the archive.
 #pragma once
+#include <deque>
+
 #include "shard/shard.h"
 #include "tributary/net/buffer.h"
 #include "tributary/share/window.h"
@@ -17,6 +19,24 @@ struct ShareRecords {
   std::vector<Offset> markers(Offset begin, Offset end) const;  // of transactions
   // Returns the batches from the one with `first` to the one with `last`.
   ByteView part(Offset first, Offset last) const;
+};
+
+// What was read in the background, until its reader takes it. A fetch starts a read of each cold partition,
+// but may take only one of them. So only the newest stay. One thread.
+class ReadAheads {
+ public:
+  using Reader = const void*;
+  void put(Reader reader, Result<ShareRecords> records);
+  std::optional<Result<ShareRecords>> take(Reader reader);
+
+ private:
+  struct Entry {
+    Reader reader;
+    size_t bytes;
+    Result<ShareRecords> records;
+  };
+  std::deque<Entry> entries_;  // the oldest comes first
+  size_t bytes_ = 0;
 };
 
 // If it has neither, the archive is loading the records.

@@ -194,6 +194,31 @@ void min_bytes(Site& site) {
   EXPECT(woken_by(worker, add_more, {.wait = 20 * kSecond, .min_bytes = 1000, .max_bytes = 10}) == "30-39");
 }
 
+// A fetch starts a read of each cold partition, but takes the records of one. The others must not all stay in
+// memory, so some of them have to be read again.
+void cold_reads_are_not_all_kept(Site& site) {
+  constexpr int kPartitions = 50;
+  const auto empty_page_cache = [&] {
+    for (const std::string& path : site[1].files()) site[1].disk(path).memory().evict(path);
+  };
+  const auto cold_reads = [&] { return site.metric(1, "tributary_fetch_cold_reads_total"); };
+  site.settings["network.threads"] = "1";
+  start(site);
+  site.tool("topic create jobs -p {}", kPartitions);
+  Worker worker(site);
+  EXPECT(worker.take().empty());
+  for (int index = 0; index < kPartitions; ++index) write_batch(site, {index, index + 1}, index);
+  os::sleep(10 * kSecond);  // the logs drop their copies of the newest records
+  std::set<std::string> values;
+  for (int fetch = 0; fetch < kPartitions; ++fetch) {
+    empty_page_cache();
+    EXPECT(!worker.take(exactly(1)).empty() && values.insert(worker.values.at(0)).second);
+    os::sleep(100 * kMillisecond);  // until all reads have ended
+    if (fetch == 0) EXPECT(cold_reads() == kPartitions);
+  }
+  EXPECT(cold_reads() > kPartitions);
+}
+
 // ---- dead letters
 
 void dead_letter_topic_is_missing(Site& site) {
@@ -515,6 +540,7 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(old_connection_closes_late),
                                   SCENARIO(topic_deleted_with_records_locked),
                                   SCENARIO(min_bytes),
+                                  SCENARIO(cold_reads_are_not_all_kept),
                                   SCENARIO(dead_letter_topic_is_missing),
                                   SCENARIO(dead_letter_topic_is_forbidden),
                                   SCENARIO(dead_letter_is_too_large),
