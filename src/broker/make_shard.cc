@@ -22,7 +22,7 @@ std::unique_ptr<Shard> make_shard(Services& services, size_t index) {
   auto links = std::make_unique<ShardLinks>(*shard, services.links);
   auto replicas = std::make_unique<ShardReplicas>(*shard, services.controller, services.partitions,
                                                   find_archived_producers);
-  auto shares = std::make_unique<ShardShares>(*shard, services.shares, services.cluster);
+  auto shares = std::make_unique<ShardShares>(*shard, services.shares, services.cluster, services.schemas);
   ShardParts parts;
   parts.share_states = share_states.get();
   parts.groups = groups.get();

@@ -3,6 +3,8 @@
 #pragma once
 #include "cluster/cluster_service.h"
 #include "coordinators/batch_sender.h"
+#include "schemas/schema_demands.h"
+#include "schemas/schema_service.h"
 #include "tributary/control/share_settings.h"
 #include "tributary/share/window.h"
 
@@ -10,13 +12,16 @@ namespace tributary::broker {
 
 class DeadLetters {
  public:
-  DeadLetters(Shard& shard, ClusterService& cluster);
+  DeadLetters(Shard& shard, ClusterService& cluster, SchemaService& schemas);
 
   // Makes one attempt for the first of these records, as many as fit a batch. `done` gets those whose letters
   // all in-sync replicas have. It gets all of them if the group no longer wants letters. It runs later.
   using Done = std::function<void(const Result<std::vector<share::Failed>>&)>;
   void write(const share::Key& key, const control::ShareSettings& settings, std::vector<share::Failed> failed,
              Done done);
+
+  // For letters to a partition of this shard. See SchemaDemands.
+  SchemaDemand* demand_of(const replica::Partition& partition);
 
   void on_image(const control::Image& image) { sender_.abandon_fenced(image); }
   void stop() { sender_.stop(); }
@@ -27,6 +32,8 @@ class DeadLetters {
 
   Shard& shard_;
   ClusterService& cluster_;
+  SchemaService& schemas_;
+  SchemaDemands demands_;
   BatchSender sender_;
 };
 

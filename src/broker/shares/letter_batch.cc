@@ -1,6 +1,7 @@
 #include "shares/letter_batch.h"
 
 #include "activity/traffic.h"
+#include "shares/shard_shares.h"
 #include "tributary/net/peer_frame.h"
 #include "tributary/wire/messages/produce.h"
 
@@ -17,9 +18,17 @@ class LetterAppend final : public replica::AppendObserver, public std::enable_sh
     if (partition == nullptr) return end(wire::ErrorCode::kNotLeaderOrFollower);
     if (partition->is_mirror || partition->is_restoring)
       return end(wire::ErrorCode::kInvalidRequest, "it is a mirror, or is being restored");
+    const TimestampMs now = here.node().clock.wall_ms();
+    std::optional<storage::Validation> validated;
+    if (SchemaDemand* demand = here.shares().dead_letters().demand_of(*partition)) {
+      validated = demand->validate_at_once(letters_.batch, partition->log().config(), now);
+      if (!validated)
+        return end(wire::ErrorCode::kInvalidRecord,
+                   "a record names an unknown schema; see schema.validation.*");
+    }
     Intake intake(*partition);
-    const auto staged = partition->append(letters_.batch, replica::Acks::kAll, here.node().clock.wall_ms(),
-                                          shared_from_this(), 0);
+    const auto staged = partition->append(letters_.batch, replica::Acks::kAll, now, shared_from_this(), 0,
+                                          storage::AppendOrigin::kClient, std::move(validated));
     if (!staged) return end(staged.error().code, staged.error().message);
     intake.add_to(here.traffic());
     here.schedule_write(*partition);

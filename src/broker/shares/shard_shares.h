@@ -16,8 +16,8 @@ struct ShareProbe {
 
 class ShardShares final : public ShardPart {
  public:
-  ShardShares(Shard& shard, ShareService& service, ClusterService& cluster)
-      : shard_(shard), service_(service), dead_letters_(shard, cluster) {}
+  ShardShares(Shard& shard, ShareService& service, ClusterService& cluster, SchemaService& schemas)
+      : shard_(shard), service_(service), dead_letters_(shard, cluster, schemas) {}
 
   Shard& shard() const { return shard_; }
   ShareService& service() const { return service_; }

@@ -3,6 +3,7 @@
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"
 #include "scenarios/closed_site.h"
+#include "scenarios/schema_calls.h"
 #include "scenarios/shares/worker.h"
 #include "tributary/wire/messages/alter_share_group_offsets.h"
 
@@ -267,6 +268,35 @@ void dead_letter_is_too_large(Site& site) {
   Words letters = Range{11, 20};
   letters.insert(letters.begin(), {"0", ""});
   site.expect_records("dlq.jobs", letters);
+}
+
+void dead_letter_topic_is_compacted(Site& site) {
+  start(site);
+  create_jobs(site, kLetters);
+  site.tool("topic create dlq.jobs -c {} -c cleanup.policy=compact", kTakesLetters);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.reject(0, 9));
+  site.expect_records("dlq.jobs", Range{0, 10});
+  EVENTUALLY(worker.start() == 10);
+}
+
+void dead_letter_topic_demands_a_schema(Site& site) {
+  site.settings["schema.registry.listen"] = "0.0.0.0:8081";
+  start(site);
+  site.tool("topic create jobs");
+  site.tool("config set --group workers {} {}", kEarliest, kLetters);
+  site.tool("topic create dlq.jobs -c {} -c schema.validation.value=registered", kTakesLetters);
+  const std::string valid = value_with_schema(register_schema(site, 1, "jobs-value", 0), "win");
+  for (const std::string& value : {valid, std::string("text")})
+    EXPECT(produce_value(site, 1, "jobs", value) == kNone);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-1" && worker.reject(0, 0));
+  EVENTUALLY(worker.start() == 1);
+  EXPECT(worker.reject(1, 1));
+  EVENTUALLY(letters_are_blocked(site, "INVALID_RECORD"));
+  EXPECT(site.partition("dlq.jobs").end == 1);
+  site.tool("topic alter-config dlq.jobs --set schema.validation.value=none");
+  EVENTUALLY(worker.start() == 2);
 }
 
 void dead_letters_do_not_multiply(Site& site) {
@@ -544,6 +574,8 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(dead_letter_topic_is_missing),
                                   SCENARIO(dead_letter_topic_is_forbidden),
                                   SCENARIO(dead_letter_is_too_large),
+                                  SCENARIO(dead_letter_topic_is_compacted),
+                                  SCENARIO(dead_letter_topic_demands_a_schema),
                                   SCENARIO(dead_letters_do_not_multiply),
                                   SCENARIO(blocked_letters_end_with_their_group),
                                   SCENARIO(poison_record),
