@@ -13,7 +13,7 @@ from harness.members import FIRST_CONTROLLER, PROTOCOLS, Member, Settings, given
 from harness.processes import Process
 from harness.waiting import Failure, until
 
-VERSION = os.environ.get("KAFKA_VERSION", "4.3.1")
+VERSION = os.environ.get("KAFKA_VERSION", "4.4.0")
 PATIENCE = float(os.environ.get("KAFKA_PATIENCE", "90"))
 COLLECTOR = os.environ.get("KAFKA_JVM") or "-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35"  # Kafka's own
 QUICK = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1"
@@ -23,8 +23,7 @@ LOGGING = ROOT / "tests/interop/log4j2.xml"
 def jars() -> pathlib.Path:
     if missing := [tool for tool in ("java", "mvn") if not shutil.which(tool)]:
         raise Failure(f"{' and '.join(missing)} not found: run .ci/install java")
-    mirror_maker = ["connect-mirror"] if VERSION != "4.4.0" else []  # its jar is not to be had
-    kafka = [("org.apache.kafka", name, VERSION) for name in ("kafka_2.13", "kafka-tools", *mirror_maker)]
+    kafka = [("org.apache.kafka", name, VERSION) for name in ("kafka_2.13", "kafka-tools")]
     logging = [("org.apache.logging.log4j", f"log4j-{name}", "2.25.1") for name in ("api", "core", "slf4j-impl", "1.2-api")]
     return fetch_jars(f"tributary-kafka-{VERSION}", kafka + logging)
 

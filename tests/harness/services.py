@@ -12,13 +12,14 @@ from harness import kafka
 from harness.clusters import OURS, Cluster, until
 from harness.maven import fetch_jars
 
-KAFKA_VERSION = "4.3.1"
+OLDER = {"connect-file", "connect-mirror", "kafka-shell"}  # their jars of Kafka 4.4.0 are not to be had
 LOGGING = [("org.apache.logging.log4j", f"log4j-{name}", "2.25.1") for name in ("api", "core", "slf4j-impl")]
 PATIENCE = 180
 
 
 def kafka_jars(*names: str) -> pathlib.Path:
-    return fetch_jars(f"tributary-{names[0]}-{KAFKA_VERSION}", [("org.apache.kafka", name, KAFKA_VERSION) for name in names] + LOGGING)
+    version = kafka.VERSION if OLDER.isdisjoint(names) else "4.3.1"
+    return fetch_jars(f"tributary-{names[0]}-{version}", [("org.apache.kafka", name, version) for name in names] + LOGGING)
 
 
 class Services:

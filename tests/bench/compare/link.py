@@ -6,6 +6,8 @@ import pathlib
 import subprocess
 import time
 
+from harness.services import kafka_jars
+
 from compare import machine
 from compare.broker import Broker
 
@@ -62,8 +64,7 @@ class Linked(Broker):
         return None
 
     def _start_mirror_maker(self, topics):
-        subprocess.run([str(self.adapter), "jars"], capture_output=True, check=True)  # Maven writes, too, when it has to fetch them
-        jars = subprocess.run([str(self.adapter), "jars"], capture_output=True, text=True, check=True).stdout.strip()
+        jars = kafka_jars("connect-mirror")
         settings = self.directory / "mm2.properties"
         settings.write_text(MIRROR_MAKER.format(source=f"127.0.0.1:{self.from_port}", destination=f"127.0.0.1:{self.port}",
                                                 topics="|".join(topics)))

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.MetadataRecoveryStrategy;
@@ -40,7 +41,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.common.utils.Time;
 
 /**
@@ -77,7 +78,7 @@ public class Access {
              NetworkClient client = new NetworkClient(
                  new Selector(60_000, metrics, time, "access", ClientUtils.createChannelBuilder(new AdminClientConfig(login), time, log), log),
                  new ManualMetadataUpdater(), "access", 1, 50, 50, -1, -1, 30_000, 30_000, 30_000, time, true, new ApiVersions(), log,
-                 MetadataRecoveryStrategy.NONE)) {
+                 MetadataRecoveryStrategy.NONE, BootstrapConfiguration.DISABLED, false)) {
             if (!NetworkClientUtils.awaitReady(client, broker, time, 30_000)) throw new IllegalStateException("no connection to " + broker);
             var sent = client.newClientRequest(broker.idString(), request, time.milliseconds(), true);
             var errors = NetworkClientUtils.sendAndReceive(client, sent, time).responseBody().errorCounts().keySet();

@@ -31,7 +31,7 @@ seen_by_tools() {
 }
 
 user() { # ADDRESS OPTIONS...
-  java_tool kafka.admin.ConfigCommand --bootstrap-server "$@" --entity-type users --entity-name join-user
+  java_tool org.apache.kafka.tools.ConfigCommand --bootstrap-server "$@" --entity-type users --entity-name join-user
 }
 administered() {
   local here=127.0.0.1:$JOINER_ADMIN
@@ -57,7 +57,7 @@ cordoned() {
   verdict $? "join: cordoned, broker 4 is given no replica" "$(cat "$WORK/placed.txt")"
   ! placed join-four 4 && grep -q "directories cordoned" "$WORK/placed.txt"
   verdict $? "join: four copies are refused while it is" "$(cat "$WORK/placed.txt")"
-  java_tool kafka.admin.ConfigCommand --bootstrap-server "127.0.0.1:$JOINER_PORT" --alter --entity-type brokers --entity-name 4 \
+  java_tool org.apache.kafka.tools.ConfigCommand --bootstrap-server "127.0.0.1:$JOINER_PORT" --alter --entity-type brokers --entity-name 4 \
     --add-config cordoned.log.dirs= >"$WORK/placed.txt" 2>&1
   verdict $? "join: the cordon is taken away while it runs" "$(cat "$WORK/placed.txt")"
   within 20 placed join-four 4 && [ "$(grep -c 'Replicas: [0-9,]*4' "$WORK/placed.txt")" = 8 ]
