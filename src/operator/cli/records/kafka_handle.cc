@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
+#include <cstdlib>
 #include <future>
 #include <thread>
 
@@ -90,6 +92,12 @@ Result<std::vector<client::Address>> working_addresses(client::Cluster& cluster)
   return addresses;
 }
 
+// The other exit handlers would free OpenSSL while threads of librdkafka still use it.
+void end_at_once(int status, void*) {
+  std::fflush(nullptr);
+  std::_Exit(status);
+}
+
 bool needs_tokens(const KafkaContext& context) {
   return context.sasl != nullptr && context.sasl->mechanism() == "OAUTHBEARER";
 }
@@ -132,10 +140,11 @@ void DestroyClient::operator()(rd_kafka_t* client) const {
   std::promise<void> destroyed;
   const auto done = destroyed.get_future();
   std::thread([client, kept = context, destroyed = std::move(destroyed)]() mutable {
-    rd_kafka_destroy(client);
+    rd_kafka_destroy_flags(client,
+                           RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);  // a member leaves before, if it can
     destroyed.set_value();
   }).detach();
-  done.wait_for(kDestroyTimeout);
+  if (done.wait_for(kDestroyTimeout) == std::future_status::timeout) on_exit(end_at_once, nullptr);
 }
 
 Result<KafkaHandle> make_handle(rd_kafka_type_t type, KafkaConfig config) {
