@@ -166,8 +166,9 @@ void Partition::publish_high_watermark(Offset high_watermark, uint64_t bytes) {
     high_watermark_ = high_watermark;
     visible_bytes_ = std::max(visible_bytes_, bytes);
   }
-  answer_committed();
+  // Fetches first: a producer that has its answer may ask for the records at once, on another thread.
   if (shown_ != bounds()) notify_progress();
+  answer_committed();
 }
 
 void Partition::answer_committed() {

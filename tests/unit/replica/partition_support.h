@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include <deque>
+#include <functional>
 
 #include "tributary/replica/partition.h"
 #include "tributary/storage/memory_file_system.h"
@@ -48,7 +49,9 @@ class Watcher final : public ProgressObserver {
     gained += partition.bytes_for(hook) - hook.seen_bytes;
     hook.seen_bytes = partition.bytes_for(hook);
     abandoned = partition.abandoned();
+    if (when_told) when_told();
   }
+  std::function<void()> when_told;
   int calls = 0;
   uint64_t gained = 0;
   bool abandoned = false;

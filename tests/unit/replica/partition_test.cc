@@ -232,6 +232,16 @@ TEST_F(PartitionTest, Hook_SeveralBatchesInOneFlush_IsToldOnceWithAllBytes) {
   EXPECT_EQ(watcher.gained, batches_[0].size() + batches_[1].size());
 }
 
+TEST_F(PartitionTest, Hook_AcksAll_IsToldBeforeTheProducer) {
+  open();
+  Watcher watcher(*partition_);
+  watcher.when_told = [&] { EXPECT_THAT(answers(), IsEmpty()); };
+  append(0, Acks::kAll);
+  ASSERT_TRUE(partition_->flush());
+  EXPECT_EQ(watcher.calls, 1);
+  EXPECT_THAT(answers(), ElementsAre(Answer{0, ErrorCode::kNone, 0}));
+}
+
 TEST_F(PartitionTest, Hook_FlushMessagesOne_IsToldByTheSyncAndNotByTheWrite) {
   open_synced();
   const Watcher watcher(*partition_);
