@@ -138,7 +138,7 @@ constexpr Setting kRows[] = {
             "Groups with members come first, and each group counts as at least 10."},
     {.name = "io.threads", .type = kInt, .default_value = "0", .allowed = "[0,1024]", .own = true,
      .listed = false,
-     .doc = "Threads for blocking disk operations; 0 derives the number from the CPUs."},
+     .doc = "Threads for blocking disk operations; 0 means the CPUs, from 8 to 16."},
     {.name = "log.dir.reserve.bytes", .type = kLong, .unit = kBytes, .default_value = "33554432", .allowed = "[0,]",
      .own = true, .listed = false,
      .doc = "Space that a file in each log directory and in `metadata.log.dir` holds for the day when the disk is full; "

@@ -15,10 +15,11 @@ size_t shard_count_of(const config::Values& values, const config::Machine& machi
   return static_cast<size_t>(configured > 0 ? configured : machine.cpus);
 }
 
+// These threads mostly wait, so a machine with few CPUs needs several, too.
 size_t disk_threads_of(const config::Values& values, const config::Machine& machine) {
   const int64_t configured = values.get_long("io.threads");
   return configured > 0 ? static_cast<size_t>(configured)
-                        : static_cast<size_t>(std::clamp(machine.cpus, 2, 16));
+                        : static_cast<size_t>(std::clamp(machine.cpus, 8, 16));
 }
 
 // Half of the descriptors are for clients. Some are kept for connections to other brokers, the view of

@@ -167,9 +167,27 @@ void coordinators_stay(Site& site) {
   THROUGHOUT(kMinute, commits_at(coordinator));
 }
 
+// One after another, the syncs of many partitions would outlast a producer's timeout.
+void slow_syncs_overlap(Site& site) {
+  constexpr int kPartitions = 24;
+  site.start_alone();
+  site.tool("topic create orders -p {} -c flush.messages=1", kPartitions);
+  Write write;
+  for (int partition = 0; partition < kPartitions; ++partition)
+    write.partitions.push_back({"orders", partition});
+  Line line(site, 1);
+  EVENTUALLY(line.produce_one(write) == ErrorCode::kNone);
+  site[1].disk("/disk0").least_sync_time = 500 * kMillisecond;
+  const Nanos begin = os::now();
+  EXPECT(line.produce_one(write) == ErrorCode::kNone);
+  say("the write took {} ms", (os::now() - begin) / kMillisecond);
+  EXPECT(os::now() - begin < 3 * kSecond);
+}
+
 const Subject kSubject("busy-machines", {SCENARIO(closed_and_starved), SCENARIO(closed_and_throttled),
                                          SCENARIO(health_checks_add_few_logins), SCENARIO(all_stall_together),
-                                         SCENARIO(timeouts_grow_and_shrink), SCENARIO(coordinators_stay)});
+                                         SCENARIO(timeouts_grow_and_shrink), SCENARIO(coordinators_stay),
+                                         SCENARIO(slow_syncs_overlap)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::busy_machines
