@@ -272,6 +272,14 @@ TEST_F(RestTest, Rights_ToOtherContexts_DoNotReachTheDefaultOne) {
   EXPECT_FALSE(says("secret")) << call.message;
 }
 
+TEST_F(RestTest, Rights_ToASubject_DoNotResolveItsReferences) {
+  call.add("part", record_with({"x"}, "Part"));
+  call.add("whole", whole_with_part(1));
+  call.rights.allows = [](Right, std::string_view subject) { return subject == "whole"; };
+  EXPECT_TRUE(call("GET /schemas/ids/2").is_object());
+  EXPECT_EQ(call("GET /schemas/ids/2?format=resolved"), 40301);
+}
+
 TEST_F(RestTest, Rights_HideAndProtectSubjects) {
   call.add("open", record_with({"x"}));
   call.add("part", record_with({"y"}, "Part"));

@@ -1,5 +1,7 @@
 #include "rest/exchange.h"
 
+#include <set>
+
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 
@@ -33,6 +35,22 @@ std::array<std::string, 3> scopes_of(const std::string& scope) {
 std::string name_of_scope(const std::string& scope) {
   if (split_subject(scope).name.empty()) return fmt::format("The context '{}'", context_of(scope));
   return fmt::format("Subject '{}'", scope);
+}
+
+// A resolved schema shows the text of all that it refers to.
+Answer<void> need_references(const Exchange& exchange, const Version& version) {
+  std::vector<const Version*> open{&version};
+  std::set<VersionPtr> seen;
+  while (!open.empty()) {
+    const Version& from = *open.back();
+    open.pop_back();
+    for (const Reference& reference : from.definition->references) {
+      REST_TRY(exchange.need(Right::kRead, from.subject_of(reference)));
+      const VersionPtr target = exchange.store.resolve(from, reference);
+      if (target && seen.insert(target).second) open.push_back(target.get());
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -186,6 +204,7 @@ Answer<Json> Exchange::show_schema(const Version& version) const {
   if (is_serialized || (option("format") == "resolved" && shown.type == Type::kAvro)) {
     const auto schema = cache.parsed(store, version);
     if (!schema) return invalid_schema(schema.error());
+    if (!is_serialized) REST_TRY(need_references(*this, version));
     shown.text = (*schema)->print(is_serialized ? Form::kSerialized : Form::kResolved);
   }
   Json json{{"guid", to_text(version.guid)}};
