@@ -107,7 +107,7 @@ def idle_partitions(broker: Broker) -> Figures:
 
 STEADY = [Figure("cpu_us", "CPU-µs a record", 0.25), Figure("p50", "ms p50"), Figure("p99", "ms p99", 0.3)]
 SHARE_ROWS = [
-    Row("share-1", "three brokers: a share group takes 200 single records a second", functools.partial(steady, records=1, rate=200), STEADY,
+    Row("share-1", "three brokers: a share group takes 50 single records a second", functools.partial(steady, records=1, rate=50), STEADY,
         kind=Quorum, pin=False, group="share"),
     Row("share-100", "three brokers: a share group takes 50 batches of 100 a second", functools.partial(steady, records=100, rate=50),
         STEADY, kind=Quorum, pin=False, group="share"),
