@@ -10,7 +10,6 @@ struct LetterOrigin {
   int32_t partition = 0;
   int32_t delivery_limit = 0;
   TimestampMs now = 0;
-  bool needs_keys = false;  // the letters' topic is compacted
 };
 
 // What the log has of the failed records. A letter has the key, value and headers of a record that is among

@@ -4,7 +4,6 @@
 #include "cluster/remote_controller.h"
 #include "shares/letter_batch.h"
 #include "shares/shard_shares.h"
-#include "tributary/control/current_settings.h"
 #include "tributary/share/letters.h"
 
 namespace tributary::broker {
@@ -71,13 +70,9 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
     const control::TopicPtr topic = shard_.image()->find_topic(settings_.dead_letter_topic);
     if (!topic) return give_up("its topic has been deleted");
     const size_t index = static_cast<size_t>(key_.partition) % topic->partitions.size();
-    const bool is_compacted =
-        control::resolve_log_config(*shard_.image(), shard_.values(), shard_.node().node_id, topic->name)
-            .compact_policy;
-    share::Letters letters =
-        share::write_letters({key_.group, source_, key_.partition, settings_.delivery_limit,
-                              shard_.node().clock.wall_ms(), is_compacted},
-                             failed_, {records_.bytes, copied_until_, inflated_limit_}, form_);
+    share::Letters letters = share::write_letters(
+        {key_.group, source_, key_.partition, settings_.delivery_limit, shard_.node().clock.wall_ms()},
+        failed_, {records_.bytes, copied_until_, inflated_limit_}, form_);
     LetterBatch::Letters item{
         topic->name, static_cast<int32_t>(index), std::move(letters.batch),
         [self = shared_from_this(), written = std::move(letters.written)](

@@ -1,7 +1,5 @@
 #include "tributary/share/letters.h"
 
-#include <fmt/format.h>
-
 #include "tributary/base/assert.h"
 #include "tributary/wire/record_batch.h"
 
@@ -66,14 +64,8 @@ void add_letter(wire::BatchBuilder& batch, const LetterOrigin& origin, const Fai
        {"__dlq.errors.message",
         as_bytes(std::string_view(is_rejected ? "Offset rejected by client."
                                               : "Offset delivery count exceeded the threshold."))}});
-  const auto key = original != nullptr ? original->key : std::nullopt;
-  const auto value = original != nullptr ? original->value : std::nullopt;
-  if (key || !origin.needs_keys) {
-    batch.append(origin.now, key, value, headers);
-  } else {  // compaction must take it neither for another letter nor for a tombstone
-    const std::string own_key = fmt::format("{}:{}:{}:{}", origin.group, origin.topic, partition, place);
-    batch.append(origin.now, as_bytes(own_key), value.value_or(ByteView()), headers);
-  }
+  batch.append(origin.now, original != nullptr ? original->key : std::nullopt,
+               original != nullptr ? original->value : std::nullopt, headers);
 }
 
 }  // namespace

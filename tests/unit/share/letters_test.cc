@@ -50,17 +50,5 @@ TEST_F(LettersTest, SmallestForm_HasOnlyTheHeadersOfOne) {
               testing::ElementsAre("null t 7 10 g 1 Offset rejected by client."));
 }
 
-TEST_F(LettersTest, ForACompactedTopic_EachHasItsOwnKeyAndAValue) {
-  const Letters letters = write_letters({"g", "t", 7, 5, 0, true}, failed_, {}, LetterForm::kMany);
-  const auto batch = wire::BatchView::parse(letters.batch);
-  std::vector<std::string> keys;
-  for (wire::RecordIterator records(batch->payload(), batch->record_count());
-       const auto record = records.next();) {
-    keys.emplace_back(as_text(record->key.value()));
-    EXPECT_TRUE(record->value);
-  }
-  EXPECT_THAT(keys, testing::ElementsAre("g:t:7:10", "g:t:7:12", "g:t:7:13", "g:t:7:14"));
-}
-
 }  // namespace
 }  // namespace tributary::share

@@ -140,8 +140,8 @@ void DestroyClient::operator()(rd_kafka_t* client) const {
   std::promise<void> destroyed;
   const auto done = destroyed.get_future();
   std::thread([client, kept = context, destroyed = std::move(destroyed)]() mutable {
-    rd_kafka_destroy_flags(client,
-                           RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);  // a member leaves before, if it can
+    // A member has left its group by now, if it could.
+    rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
     destroyed.set_value();
   }).detach();
   if (done.wait_for(kDestroyTimeout) == std::future_status::timeout) on_exit(end_at_once, nullptr);

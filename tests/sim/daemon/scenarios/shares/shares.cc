@@ -276,8 +276,10 @@ void dead_letter_topic_is_compacted(Site& site) {
   site.tool("topic create dlq.jobs -c {} -c cleanup.policy=compact", kTakesLetters);
   Worker worker(site);
   EXPECT(worker.take() == "0-9" && worker.reject(0, 9));
-  site.expect_records("dlq.jobs", Range{0, 10});
+  EVENTUALLY(letters_are_blocked(site, "INVALID_RECORD"));
+  site.tool("topic alter-config dlq.jobs --set cleanup.policy=delete");
   EVENTUALLY(worker.start() == 10);
+  site.expect_records("dlq.jobs", Range{0, 10});
 }
 
 void dead_letter_topic_demands_a_schema(Site& site) {
