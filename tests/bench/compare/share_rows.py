@@ -84,6 +84,7 @@ def idle_partitions(broker: Broker) -> Figures:
     """100 groups have a session each on 100 partitions."""
     groups, partitions = [f"group-{n}" for n in range(100)], 100
     tool(broker, "topic", "create", "bench", "-p", str(partitions))
+    tool(broker, "cluster", "health", "--wait", "60s")
     topic = base64.urlsafe_b64decode(described(broker)["topic_id"] + "==")
     until("there is a coordinator", lambda: coordinator_of(broker, groups[0], GROUP) > 0)
 
