@@ -8,6 +8,7 @@
 #include "tributary/link/placement.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/topics.h"
+#include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/messages/fetch.h"
 #include "tributary/wire/messages/list_offsets.h"
 #include "tributary/wire/own_tags.h"
@@ -51,6 +52,7 @@ class Replay : public testing::Test {
       response.encode(out, version);
       return true;
     });
+    broker_.serve<wire::DescribeConfigsRequest>([](const auto&) { return wire::DescribeConfigsResponse{}; });
     broker_.serve<wire::FetchRequest>([this](const auto& request) {
       wire::FetchResponse response;
       auto& data = response.responses.emplace_back().partitions.emplace_back();
