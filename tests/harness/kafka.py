@@ -112,7 +112,8 @@ def start(options: argparse.Namespace) -> None:
         own = {"process.roles": ",".join(listeners), "listeners": ",".join(listeners.values())}
         configure(node, shared | own | ({"broker.rack": f"RACK{rack}"} if node in clients else {}), options.properties)
     found(directory, list(ports), voters, os.environ.get("KAFKA_FORMAT", "").split())
-    launch(ports)
+    launch(controllers)  # first, because a broker that starts with them may never register
+    launch(brokers)
     (directory / "bootstrap").write_text(",".join(clients.values()) + "\n")
 
 
