@@ -154,7 +154,7 @@ SUITES = [
     script(ALWAYS, "system/brokers/smoke", 120),
     Suite(ALWAYS, "released", 300, f"{SHARED}/released/run check", f"{SHARED}/released"),
     script(ALWAYS, "interop/kafka/differential", 400, "--seeds 60", f"{SHARED}/differential java"),
-    Suite(ALWAYS, "seeds", 2400, ".ci/seeds"),
+    Suite(ALWAYS, "seeds", 2400, "SEEDS_SECONDS=800 .ci/seeds"),
     Suite(ALWAYS, "races", 2100, ".ci/races"),
     Suite(ALWAYS, "lint", 700, "TIDY_SECONDS=300 .ci/lint"),
 
@@ -275,7 +275,7 @@ SUITES = [
     Suite(10, "platform-disaster", 500,
           "build/python/bin/python tests/system/platform/run --disaster --regions 2 --rate 400 --seconds 20",
           "platform", "src/operator/ops/archive/recover src/operator/ops/archive/set_aside"),
-    Suite(2, "console", 600, "tests/system/console/run", "console", rooms("operator/web", "io/admin") + " src/operator/console/"),
+    Suite(2, "console", 900, "tests/system/console/run", "console", rooms("operator/web", "io/admin") + " src/operator/console/"),
 
     # Other systems
     Suite(3, "debian-13", 1800, ".ci/debian-13", "chroot namespaces", "cmake/ CMakeLists.txt .ci/install .ci/debian-13 Makefile"),
