@@ -30,9 +30,6 @@ endfunction()
 
 # Little inlining. It takes three quarters of the time to compile, and suits code that seldom runs.
 set(TRIBUTARY_COLD $<$<CONFIG:RelWithDebInfo>:-O1> $<$<CXX_COMPILER_ID:Clang>:-mllvm=-inline-threshold=10>)
-if(TRIBUTARY_SANITIZE) # halves the time to compile; the precompiled headers stay those of the optimized code
-  set(TRIBUTARY_COLD -O0 $<$<CXX_COMPILER_ID:Clang>:-Xclang=-fno-validate-pch>)
-endif()
 function(tributary_cold target)
   target_compile_options(${target} PRIVATE ${TRIBUTARY_COLD})
 endfunction()
