@@ -1,6 +1,9 @@
 // The records that clients have written to a held cluster's topic are set aside in another topic, while the
 // restored one takes its place. As long as that other topic exists, clients must wait with further records.
 #pragma once
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -15,6 +18,15 @@ inline std::string aside_of(std::string_view topic) {
   name.append("aside_").append(topic.substr(0, kWhole));
   if (topic.size() > kWhole) name.append(std::to_string(crc32c(as_bytes(topic))));
   return name;
+}
+
+// The replay link that copies the records there, and then back. Unlike other replays, it keeps the batches of
+// idempotent producers unchanged, so that the restored topic can check their next sequence numbers.
+inline std::string aside_link(std::string_view topic) {
+  constexpr size_t kMostOfTopic = 75;
+  std::string name(topic.substr(0, kMostOfTopic));
+  std::ranges::replace(name, '.', '-');
+  return fmt::format("aside-{}-{:08x}", name, crc32c(as_bytes(topic)));
 }
 
 }  // namespace tributary::link

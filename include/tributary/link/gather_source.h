@@ -87,6 +87,7 @@ class GatherSource final : public SourceTarget {
     LeaderEpoch leader = kNoLeaderEpoch;  // see MirrorPartition
     std::vector<AncestorEnd> ancestors = {};
     schema::Catalog* catalog = nullptr;  // for the filter; it must not wait
+    bool keeps_producers = false;        // see GatherStage::add_unchanged()
   };
   void know(Knowledge known);
   Offset next() const override { return next_; }
@@ -138,7 +139,10 @@ class GatherSource final : public SourceTarget {
   bool begins_within(ByteView batches) const;
   replica::FetchAction take(ByteView batches);
   replica::FetchAction take(const wire::BatchView& batch);
+  replica::FetchAction take_unchanged(const wire::BatchView& batch, bool is_aborted);
   replica::FetchAction take_records(const wire::BatchView& batch);
+  replica::FetchAction select(const wire::BatchView& batch);
+  replica::FetchAction fail_at(const wire::BatchView& batch, const DeadLetter& record);
   RecordSelector::Selection selection_for(const wire::BatchView& batch) const;
   bool takes_whole(const wire::BatchView& batch) const;
   bool takes_unread(const wire::BatchView& batch) const;

@@ -12,6 +12,8 @@
 
 namespace tributary::link {
 
+inline constexpr std::string_view kKeyIsMissing = "it has no key, but the topic is compacted";
+
 // Buffers for reuse, so that the kernel need not free and allocate their pages in every turn.
 class SpareBuffers {
  public:
@@ -37,10 +39,12 @@ class SpareBuffers {
 class GatherStage {
  public:
   struct Pair {
-    PositionBatch position;
+    PositionBatch position;     // gets the CRC of `data` when it is written
     std::vector<uint8_t> data;  // one batch; offsets and leader epoch are set when it is written
     Timestamps timestamps = Timestamps::kKeep;
     bool is_spare = false;  // `data` is from the SpareBuffers
+
+    bool is_marker() const { return position.is_complete() && !data.empty(); }
   };
 
   GatherStage(const storage::Log& log, SpareBuffers& buffers) : log_(log), buffers_(buffers) {}
@@ -56,6 +60,10 @@ class GatherStage {
   void add_whole(SourcePosition from, const wire::BatchView& batch);
   void add(const SourcePosition& from, const wire::BatchView& batch,
            std::span<const wire::RecordView> records, Timestamps timestamps);
+  // Keeps the batch's producer id, epoch and sequence numbers, from which the log rebuilds the producer's
+  // state. It must get aborted batches and transaction markers too. A marker is written without a position.
+  // So a new leader may repeat the markers after the last records, which ends no other transaction.
+  void add_unchanged(SourcePosition from, const wire::BatchView& batch);
 
   // Returns the last staged position of the source, or null if nothing of it is staged.
   const SourcePosition* last_of(const SourceKey& source) const;

@@ -49,6 +49,7 @@ struct Feed {
   std::vector<AncestorEnd> ancestors = {};  // only for gathering
   OffsetShifts shifts = {};                 // only for a mirror, like the next one
   bool has_own_retention = false;
+  bool keeps_producers = false;  // see aside_link()
   // The leader epoch for every request. Before 2.4, Apache Kafka's metadata could have old epochs while
   // replicas moved (KAFKA-9212), and requests with these are refused. A source without topic ids may be that
   // old, so it gets none.

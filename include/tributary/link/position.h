@@ -87,7 +87,7 @@ struct PositionBatch {
 
   bool is_complete() const { return data_records == 0; }
   bool speaks_of(const wire::BatchView& batch) const {
-    return data_records > 0 && !batch.is_control() && batch.record_count() == data_records &&
+    return data_records > 0 && !batch.is_control() && batch.last_offset_delta() + 1 == data_records &&
            batch.stored_crc() == data_crc;
   }
 };

@@ -107,12 +107,29 @@ storage::AppendError as_told_to_producer(Shard& owner, storage::AppendError erro
   return may_mislead ? storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}} : std::move(error);
 }
 
+// A log accepts any sequence number from a producer that it does not know. But a restored or promoted topic
+// has refused writes for a while, perhaps under another leader, so this batch may have overtaken a refused
+// one. Producers retry from their oldest unacknowledged batch. So if the retry begins with this one, it has
+// not.
+bool may_have_overtaken(const replica::Partition& partition, ByteView records) {
+  if (!partition.is_copy || !partition.is_leader()) return false;
+  const auto batch = wire::BatchView::parse(records);
+  return batch && batch->has_producer() && batch->base_sequence() > 0 &&
+         !partition.log().find_producer(batch->producer_id());
+}
+
 // Stages the batch on the shard that owns the partition.
 RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition, MutableBytes batch,
-                                    int16_t acks, bool may_write_internal,
+                                    int16_t acks, bool may_write_internal, bool is_retry,
                                     std::shared_ptr<replica::AppendObserver> observer, uint32_t slot,
                                     std::optional<storage::Validation> validated = {}) {
   if (auto fault = refuse_append(owner, partition, may_write_internal)) return fault;
+  if (!is_retry && may_have_overtaken(partition, batch)) {
+    return storage::AppendError{ErrorCode::kNotEnoughReplicas,
+                                "This partition was restored or promoted, and has no earlier batch of the "
+                                "producer. Retry from the oldest unacknowledged batch",
+                                {}};
+  }
   Intake intake(partition);
   auto accepted =
       partition.append(batch, replica::Acks{acks}, owner.node().clock.wall_ms(), std::move(observer), slot,
@@ -280,8 +297,8 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
 
  private:
   void stage(const RefusedBatches::Refusal& verdict = {}) {
-    auto refusal =
-        produce_state(owner_).refused_at_partition.keep_order(order_.range, [&]() -> RefusedBatches::Refusal {
+    auto refusal = produce_state(owner_).refused_at_partition.keep_order(
+        order_.range, [&](bool is_retry) -> RefusedBatches::Refusal {
           if (verdict) return as_told_to_producer(owner_, *verdict);
           replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
           if (partition == nullptr)
@@ -290,7 +307,7 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
             return storage::AppendError{
                 ErrorCode::kInvalidUpdateVersion, "The log ends at another offset", {}};
           return stage_batch(owner_, *partition, order_.batch, order_.acks, order_.may_write_internal,
-                             shared_from_this(), order_.slot, std::move(validated_));
+                             is_retry, shared_from_this(), order_.slot, std::move(validated_));
         });
     if (!refusal) return owner_.schedule([self = shared_from_this()] { self->frame_ = {}; });
     owner_.submit(home_.index(), [operation = operation_, slot = order_.slot,
@@ -375,7 +392,8 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
   const size_t topic_hash = by_id ? UuidHash{}(topic.topic_id) : std::hash<std::string_view>{}(topic.name);
   const auto range = data.records ? SequenceRange::of(topic_hash, data.index, *data.records) : std::nullopt;
   ProduceState& state = produce_state(shard);
-  auto refusal = state.refused_at_connection.keep_order(range, [&] { return check(place, data, range); });
+  auto refusal =
+      state.refused_at_connection.keep_order(range, [&](bool) { return check(place, data, range); });
   if (refusal) return refuse(slot, *refusal);
   const MutableBytes batch = mutable_bytes(*data.records);
   note_producer(*request_, place.topic_id, batch);
@@ -383,9 +401,9 @@ void ProduceOperation::append_one(const wire::ProduceRequest::TopicProduceData& 
   if (place.partition == nullptr || (range && range->is_transactional) || !data.unknown_tags.empty() ||
       needs_validation_pool(shard, *place.partition, batch, validated))
     return append_later(place, data, range, slot);
-  refusal = state.refused_at_partition.keep_order(range, [&] {
-    return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), shared_from_this(), slot,
-                       std::move(validated));
+  refusal = state.refused_at_partition.keep_order(range, [&](bool is_retry) {
+    return stage_batch(shard, *place.partition, batch, acks_, may_write_internal(), is_retry,
+                       shared_from_this(), slot, std::move(validated));
   });
   if (refusal) refuse(slot, *refusal);
 }

@@ -27,9 +27,11 @@ bool has_more_than_source(const replica::Partition& partition, const link::Mirro
   return mirror.shifts_of(index).there(partition.log().end_offset()) > common_end(mirror, index);
 }
 
-// Where that offset is not known, any record may be a copy.
-Offset copied_end(const link::MirrorTopic* mirror, int32_t partition) {
+// Where that offset is not known, any record may be a copy. In a restored topic, records that were set
+// aside follow the end of the restore.
+Offset copied_end(const link::MirrorTopic* mirror, int32_t partition, bool is_copy) {
   if (mirror == nullptr) return 0;
+  if (mirror->link == link::kArchiveLink && is_copy) return INT64_MAX;
   return mirror->ends.empty() || mirror->ends.front() < 0 ? INT64_MAX : common_end(*mirror, partition);
 }
 }  // namespace
@@ -180,7 +182,7 @@ void ShardLink::gather(Copy& copy) {
     copy.source = &source;
     log_transitions(source, work_->link->name, copy.feed, *copy.partition);
     source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch(),
-                 copy.feed.ancestors, work_->source_schemas.get()});
+                 copy.feed.ancestors, work_->source_schemas.get(), copy.feed.keeps_producers});
     lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, source, gathering);
   };
   const auto set_back = [&copy](const std::string& why) {
@@ -502,7 +504,9 @@ void ShardLinks::note_origin(replica::Partition& partition) const {
   partition.is_mirror = is_mirror(topic);
   const bool is_aside = with_side_topics_ && with_side_topics_->find_topic(link::aside_of(topic));
   partition.is_restoring = is_aside || (partition.is_mirror && mirror_of(topic)->is_restoring());
-  partition.log().set_copied_end(copied_end(mirror_of(topic), index));
+  const link::MirrorTopic* mirror = mirror_of(topic);
+  partition.is_copy = mirror != nullptr && mirror->describes(partition.topic_id());
+  partition.log().set_copied_end(copied_end(mirror, index, partition.is_copy));
 }
 
 void ShardLinks::on_image(const control::ImagePtr& before, const control::ImagePtr& image) {

@@ -44,21 +44,28 @@ class RefusedBatches {
   using Refusal = std::optional<storage::AppendError>;
 
   // Returns what `append` returns, unless the batch directly follows a refused one. A batch that comes again
-  // always passes, so a producer that has given the refused one up loses only one attempt.
+  // always passes, so a producer that has given the refused one up loses only one attempt. `append` is told
+  // whether this is a retry: the producer's last attempt began with the same batch, and was refused.
   template <typename Append>
   Refusal keep_order(const std::optional<SequenceRange>& batch, Append append) {
-    if (!batch) return append();
-    Refusal refusal = take_earlier(*batch);
-    if (!refusal) refusal = append();
+    if (!batch) return append(false);
+    const auto earlier = refused_.extract(batch->stream);
+    const bool follows = earlier && earlier.mapped().next == batch->first;
+    Refusal refusal =
+        follows ? storage::AppendError{earlier.mapped().code, "The producer's previous batch was refused", {}}
+                : append(earlier && earlier.mapped().first == batch->first);
     if (refusal && passes(refusal->code)) {
-      if (refused_.size() >= kMost) refused_.clear();
-      refused_.emplace(batch->stream, Refused{batch->next, refusal->code});
+      if (refused_.size() >= kMost) forget_half();
+      refused_.emplace(batch->stream,
+                       Refused{follows ? earlier.mapped().first : batch->first, batch->next, refusal->code});
     }
     return refusal;
   }
 
  private:
+  // Consecutive batches.
   struct Refused {
+    int32_t first;
     int32_t next;
     wire::ErrorCode code;
   };
@@ -70,13 +77,13 @@ class RefusedBatches {
            code == kUnknownTopicOrPartition || code == kUnknownTopicId;
   }
 
-  Refusal take_earlier(const SequenceRange& batch) {
-    const auto earlier = refused_.extract(batch.stream);
-    if (!earlier || earlier.mapped().next != batch.first) return std::nullopt;
-    return storage::AppendError{earlier.mapped().code, "The producer's previous batch was refused", {}};
+  // Some retries must be recognized, however many producers are refused at once.
+  void forget_half() {
+    bool forgets = false;
+    std::erase_if(refused_, [&](const auto&) { return forgets = !forgets; });
   }
 
-  std::map<SequenceRange::Stream, Refused> refused_;  // the last batch of each, if that was refused
+  std::map<SequenceRange::Stream, Refused> refused_;  // the last batches of each, if those were refused
 };
 
 }  // namespace tributary::broker

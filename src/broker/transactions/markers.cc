@@ -10,6 +10,15 @@ namespace {
 
 using wire::ErrorCode;
 
+// Records that were set aside return with their own markers, and no client has written to the partition yet.
+// So this marker belongs to a later transaction without records here. It must not end one that is half
+// copied.
+ErrorCode answer_while_records_return(const replica::Partition& partition, const txn::Marker& marker) {
+  const auto producer = partition.log().find_producer(marker.to_record().producer_id);
+  const bool is_open = producer && producer->current_transaction_start >= 0;
+  return is_open ? ErrorCode::kNotEnoughReplicas : ErrorCode::kNone;
+}
+
 // Appends one marker to one partition. Runs on the partition's shard.
 class MarkerAppend final : public replica::AppendObserver, public std::enable_shared_from_this<MarkerAppend> {
  public:
@@ -23,6 +32,8 @@ class MarkerAppend final : public replica::AppendObserver, public std::enable_sh
     // Only the link writes to a mirror. So the transaction has no records here, and a marker would take an
     // offset that belongs to a record of the source.
     if (place.partition->is_mirror) return end(ErrorCode::kNone);
+    if (place.partition->is_copy && place.partition->is_restoring)
+      return end(answer_while_records_return(*place.partition, marker));
     end_in_time(here);
     if (name.topic == kOffsetsTopic) return append_by_coordinator(here, name, marker);
     if (is_admitted(here, name, marker)) append(here, *place.partition, marker.to_record());

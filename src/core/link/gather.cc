@@ -171,18 +171,23 @@ void GatherPartition::assemble(std::vector<GatherStage::Pair>& pairs, Offset at,
   out.clear();
   const bool append_time =
       home_.partition.log().config().timestamp_type == wire::TimestampType::kLogAppendTime;
-  for (auto& [position, data, timestamps, is_spare] : pairs) {
-    TimestampMs time = kNoTimestamp;
-    if (position.is_complete()) {
-      time = home_.keeper.timestamp(now);
+  for (GatherStage::Pair& pair : pairs) {
+    auto& [position, data, timestamps, is_spare] = pair;
+    const LeaderEpoch epoch = home_.partition.leader_epoch();
+    if (pair.is_marker()) {
+      wire::stamp_base_offset(data, at);
+    } else if (position.is_complete()) {
+      append(out, encode_position(position, at, epoch, home_.keeper.timestamp(now)));
     } else {
-      if (append_time || timestamps == Timestamps::kNow) wire::stamp_log_append_time(data, now);
+      const bool is_unchanged = wire::BatchView::parse(data)->has_producer();
+      if (!is_unchanged && (append_time || timestamps == Timestamps::kNow))
+        wire::stamp_log_append_time(data, now);
       wire::stamp_base_offset(data, at + 1);
       const auto batch = wire::BatchView::parse(data);
       position.data_crc = batch->stored_crc();
-      time = std::min(batch->base_timestamp(), batch->max_timestamp());
+      append(out,
+             encode_position(position, at, epoch, std::min(batch->base_timestamp(), batch->max_timestamp())));
     }
-    append(out, encode_position(position, at, home_.partition.leader_epoch(), time));
     append(out, data);
     if (is_spare) tools_.buffers.give(std::move(data));
     at += position.data_records + 1;

@@ -373,13 +373,15 @@ FetchAction GatherSource::take(const wire::BatchView& batch) {
     return go_back({raw(epoch_), batch.base_offset(), {}});
   has_seen_ = true;
   if (batch.is_control()) origins_.note(batch);
-  const bool has_records =
-      batch.base_offset() < end_ && !aborted_.drop(batch) && !batch.is_control() && batch.record_count() > 0;
+  const bool is_aborted = aborted_.drop(batch);
   if (batch.last_offset() < next_) {
     fetch_from_ = batch.next_offset();
     return {};
   }
-  if (has_records) {
+  const bool is_within = batch.base_offset() >= next_ && batch.next_offset() <= end_;
+  if (known_.keeps_producers && batch.has_producer() && is_within) {
+    if (FetchAction action = take_unchanged(batch, is_aborted); action.kind != Kind::kFetch) return action;
+  } else if (batch.base_offset() < end_ && !is_aborted && !batch.is_control() && batch.record_count() > 0) {
     if (FetchAction action = take_records(batch); action.kind != Kind::kFetch) return action;
   }
   next_ = fetch_from_ = std::min(batch.next_offset(), end_);
@@ -421,27 +423,47 @@ bool GatherSource::takes_unread(const wire::BatchView& batch) const {
          origins_.of(batch).front().clusters.empty();
 }
 
+FetchAction GatherSource::select(const wire::BatchView& batch) {
+  const Status read = home_.selector.select(batch, selection_for(batch));
+  if (read) return {};
+  if (read.error().code == Errc::kBusy) return {Kind::kBackOff, -1, read.error().message};
+  return fail(fmt::format("cannot read the source's batch at offset {}: {}", batch.base_offset(),
+                          read.error().message));
+}
+
+FetchAction GatherSource::fail_at(const wire::BatchView& batch, const DeadLetter& record) {
+  return fail(fmt::format("cannot write the source's record at offset {}: {}",
+                          batch.base_offset() + record.record.offset_delta, record.why));
+}
+
+// The batch was acknowledged, so its size does not matter. But compaction would drop records without a key.
+FetchAction GatherSource::take_unchanged(const wire::BatchView& batch, bool is_aborted) {
+  const auto records = static_cast<uint64_t>(is_aborted || batch.is_control() ? 0 : batch.record_count());
+  if (records > 0 && home_.partition.log().config().compact_policy) {
+    if (FetchAction action = select(batch); action.kind != Kind::kFetch) return action;
+    for (const wire::RecordView& record : home_.selector.kept())
+      if (!record.key) return fail_at(batch, {record, std::string(kKeyIsMissing)});
+  }
+  home_.stage.add_unchanged(position_behind(batch), batch);
+  count(records, records);
+  return {};
+}
+
 FetchAction GatherSource::take_records(const wire::BatchView& batch) {
   if (takes_unread(batch)) {
     home_.stage.add_whole(position_behind(batch), batch);
     count(static_cast<uint64_t>(batch.record_count()), static_cast<uint64_t>(batch.record_count()));
     return {};
   }
-  RecordSelector& selector = home_.selector;
-  const Status read = selector.select(batch, selection_for(batch));
-  if (!read && read.error().code == Errc::kBusy) return {Kind::kBackOff, -1, read.error().message};
-  if (!read)
-    return fail(fmt::format("cannot read the source's batch at offset {}: {}", batch.base_offset(),
-                            read.error().message));
+  if (FetchAction action = select(batch); action.kind != Kind::kFetch) return action;
   const std::vector<DeadLetter> letters = unusable(batch);
   if (!letters.empty() && flow_->unparsable != Unparsable::kDeadLetter)
-    return fail(fmt::format("cannot write the source's record at offset {}: {}",
-                            batch.base_offset() + letters.front().record.offset_delta, letters.front().why));
+    return fail_at(batch, letters.front());
   if (!letters.empty() && batch.last_offset() >= letters_end_) {
     dead_letters_ = write_dead_letters(key_, batch, letters);
     return {Kind::kDeadLetter, -1, fmt::format("{} records are for the dead letter topic", letters.size())};
   }
-  counters_.unparsable.add_unshared(selector.unparsable());
+  counters_.unparsable.add_unshared(home_.selector.unparsable());
   stage(batch, letters.empty());
   return {};
 }

@@ -53,7 +53,7 @@ bool GatherStage::takes_whole(const wire::BatchView& batch) const {
 std::optional<std::string> GatherStage::objection(const wire::BatchView& batch,
                                                   const wire::RecordView& record,
                                                   Timestamps timestamps) const {
-  if (log_.config().compact_policy && !record.key) return "it has no key, but the topic is compacted";
+  if (log_.config().compact_policy && !record.key) return std::string(kKeyIsMissing);
   if (static_cast<size_t>(record.size) <= shared_limit() || alone(batch, record, timestamps))
     return std::nullopt;
   return fmt::format("it has {} bytes, more than the topic's max.message.bytes of {}", record.size,
@@ -72,8 +72,7 @@ std::optional<std::vector<uint8_t>> GatherStage::alone(const wire::BatchView& ba
 
 void GatherStage::push(PositionBatch position, std::vector<uint8_t> data, Timestamps timestamps) {
   const auto batch = wire::BatchView::parse(data);
-  position.data_records = batch->record_count();
-  position.data_crc = batch->stored_crc();
+  position.data_records = batch->last_offset_delta() + 1;
   pairs_.push_back({std::move(position), std::move(data), timestamps});
 }
 
@@ -83,15 +82,23 @@ void GatherStage::seal() {
   open_.reset();
 }
 
-void GatherStage::add_whole(SourcePosition from, const wire::BatchView& batch) {
+void GatherStage::add_unchanged(SourcePosition from, const wire::BatchView& batch) {
   seal();
-  from.first = batch.base_offset();
-  from.kept = {{batch.base_offset(), batch.record_count()}};
   std::vector<uint8_t> data = buffers_.take();
   data.assign(batch.bytes().begin(), batch.bytes().end());
-  wire::stamp_no_producer(data);
-  push({.sources = {std::move(from)}}, std::move(data), Timestamps::kKeep);
+  if (batch.is_control()) {
+    pairs_.push_back({.position = {}, .data = std::move(data)});
+  } else {
+    from.first = batch.base_offset();
+    from.kept = {{batch.base_offset(), batch.last_offset_delta() + 1}};
+    push({.sources = {std::move(from)}}, std::move(data), Timestamps::kKeep);
+  }
   pairs_.back().is_spare = true;
+}
+
+void GatherStage::add_whole(SourcePosition from, const wire::BatchView& batch) {
+  add_unchanged(std::move(from), batch);
+  wire::stamp_no_producer(pairs_.back().data);
 }
 
 // Continues the last part if it has the same source and origins, and the source has not gone back.

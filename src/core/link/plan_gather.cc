@@ -5,6 +5,7 @@
 #include "planner.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/link/aside_topic.h"
 #include "tributary/wire/schema_topics.h"
 
 namespace tributary::link {
@@ -76,6 +77,8 @@ void Planner::gather(const PlannedTopic& planned) {
   refuse_leaderless(*topic);
   const GatherLayout layout = flow.replay ? GatherLayout{} : keep_layout(*topic, there.partitions.size());
   const Rewind rewind = read_rewind(link_.name, flow.name, settings_);
+  const bool keeps_producers =
+      flow.replay && (link_.name == aside_link(planned.topic) || link_.name == aside_link(planned.into));
   for (size_t i = 0; planned.start && i < there.partitions.size(); ++i) {
     for (auto [into, end] = readers_of(flow, i, layout); into < end; ++into) {
       if (topic->partitions[into].leader != here_.self) continue;
@@ -83,6 +86,7 @@ void Planner::gather(const PlannedTopic& planned) {
                              there.partitions[i].leader, there.partitions[i].epoch, topic->id,
                              static_cast<int32_t>(into), false, planned.start->of(i), rewind, planned.origins,
                              true, ancestors_of(is_own_source() ? Lineage{} : planned.lineage, i)});
+      plan_.feeds.back().keeps_producers = keeps_producers;
     }
   }
 }

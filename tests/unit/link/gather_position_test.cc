@@ -29,12 +29,6 @@ class GatherPositionTest : public test::GatherFixture {
       if (gather_->wake_time() <= now_) flush();
     }
   }
-  void lead_again(LeaderEpoch epoch) {
-    ASSERT_TRUE(partition_->follow(kNoNode, {{replica::test::kSelf}, {replica::test::kSelf}, epoch, 0}));
-    ASSERT_TRUE(
-        partition_->lead({{replica::test::kSelf}, {replica::test::kSelf}, LeaderEpoch{raw(epoch) + 1}, 0}));
-    lead();
-  }
 };
 
 TEST_F(GatherPositionTest, LogCutAnywhere_HasEachRecordOnceInTheEnd) {

@@ -63,6 +63,12 @@ class GatherFixture : public replica::test::PartitionFixture {
     gather_ = std::make_unique<GatherPartition>(*partition_, "here", tools_, [this] { flush_asked_ = true; });
     reads_ = read_all(*gather_);
   }
+  void lead_again(LeaderEpoch epoch) {
+    ASSERT_TRUE(partition_->follow(kNoNode, {{replica::test::kSelf}, {replica::test::kSelf}, epoch, 0}));
+    ASSERT_TRUE(
+        partition_->lead({{replica::test::kSelf}, {replica::test::kSelf}, LeaderEpoch{raw(epoch) + 1}, 0}));
+    lead();
+  }
   template <typename Reader>
   int read_all(Reader& reader) {
     int reads = 0;

@@ -12,13 +12,7 @@
 namespace tributary::ops {
 namespace {
 
-// One link copies the records there, and then back.
-std::string aside_link(const std::string& topic) {
-  constexpr size_t kMostOfTopic = 75;
-  std::string name = topic.substr(0, kMostOfTopic);
-  std::ranges::replace(name, '.', '-');
-  return fmt::format("aside-{}-{:08x}", name, crc32c(as_bytes(topic)));
-}
+using link::aside_link;
 
 // All records of a topic to which clients cannot write. Positions are stored with the copies, so none is
 // copied twice, however often the link is defined.

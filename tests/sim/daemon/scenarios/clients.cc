@@ -132,6 +132,13 @@ Teller& Teller::send(const std::string& topic, int number, std::string_view key,
   return *this;
 }
 
+Teller& Teller::send_in_vain(const std::string& topic, int number) {
+  begin();
+  send_record(handle_, {topic, 0}, "key", fmt::format("<value-{}>", number));
+  EXPECT(rd_kafka_flush(handle_.get(), 2'000) == RD_KAFKA_RESP_ERR__TIMED_OUT);
+  return *this;
+}
+
 Teller& Teller::send_offset(const std::string& group, const std::string& topic, Offset offset) {
   begin();
   const PartitionList offsets(rd_kafka_topic_partition_list_new(1));

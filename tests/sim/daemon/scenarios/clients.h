@@ -32,6 +32,7 @@ class Teller {
  public:
   Teller(const Site& site, const std::string& name, int via = 1);
   Teller& send(const std::string& topic, int number, std::string_view key = "key", int hours_ago = 0);
+  Teller& send_in_vain(const std::string& topic, int number);  // the topic must refuse it for two seconds
   Teller& send_offset(const std::string& group, const std::string& topic, Offset offset);
   void commit();
   void abort();

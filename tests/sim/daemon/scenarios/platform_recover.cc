@@ -106,6 +106,63 @@ void interrupted_under_load(Site& site) {
   expect_no_leftovers(platform);
 }
 
+// Sends batches to the leader of `orders` at once, and returns whether all get this answer.
+bool all_get(Site& site, int producer, const Ids& sequences, ErrorCode error, int first_value = 0) {
+  std::vector<Write> writes;
+  for (const int sequence : sequences)
+    writes.push_back(
+        {{{"orders", 0}}, first_value + producer + sequence, ProducerId{producer}, sequence, 0, hour(23)});
+  for (const int node : Platform::nodes("eu"))
+    if (Line(site, node).produce(writes) == std::vector(writes.size(), error)) return true;
+  return false;
+}
+
+// Producer 100 has written to the held region, and producer 200 begins while the topic is closed. When it
+// opens, their later batches arrive before the first refused one.
+void batches_in_flight(Site& site) {
+  using enum ErrorCode;
+  Platform platform(site);
+  begin_with_records(platform);
+  start_empty(site, platform, "eu");
+  EVENTUALLY(all_get(site, 100, {0, 1, 2}, kNone));
+  overload("GET", ".log");
+  says(platform.run("recover", "eu", 20 * kSecond), -SIGKILL);
+  EXPECT(all_get(site, 100, {3, 4, 5}, kNotEnoughReplicas) &&
+         all_get(site, 200, {0, 1, 2}, kNotEnoughReplicas));
+  admit_all();
+  says(platform.run("recover", "eu"), 0);
+  EXPECT(all_get(site, 100, {4, 5}, kOutOfOrderSequenceNumber));
+  EXPECT(all_get(site, 200, {1, 2}, kNotEnoughReplicas));
+  platform.deploy("eu");
+  EVENTUALLY(all_get(site, 100, {0}, kOutOfOrderSequenceNumber, 900));  // other records are no repeat
+  EVENTUALLY(all_get(site, 100, {2, 3, 4, 5}, kNone));
+  EVENTUALLY(all_get(site, 200, {0, 1, 2}, kNone));
+  platform.at("eu").expect_records("orders", joined(Range{0, 106}, Range{200, 203}));
+  platform.at("central").expect_records("eu.orders", joined(Range{0, 106}, Range{200, 203}));
+}
+
+// A record without a key stops the copy in the middle of a committed transaction. Then its producer aborts
+// the next one.
+void abort_while_a_transaction_is_half_copied(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  eu.tool("topic alter-config bids -s cleanup.policy=compact");
+  eu.produce_with_keys("bids", {"0"});
+  platform.wait_until_archived("eu");
+  start_empty(site, platform, "eu");
+  Teller teller(site, "teller");
+  teller.send("bids", 1).send("bids", 2, {}).commit();
+  says(platform.run("recover", "eu"), 1, {"has no key"});
+  teller.send_in_vain("bids", 3).abort();
+  eu.tool("topic alter-config bids -s cleanup.policy=delete -s retention.ms=-1");
+  says(platform.run("recover", "eu"), 0);
+  Teller(site, "teller").send("bids", 4).commit();
+  for (const char* name : {"eu", "central"})
+    EVENTUALLY(platform.values(name, "bids") == Words{"0", "<value-1>", "<value-2>", "<value-4>"});
+}
+
 void open_transaction_in_the_held_region(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
@@ -116,7 +173,10 @@ void open_transaction_in_the_held_region(Site& site) {
   says(platform.run("recover", "eu", 8 * kSecond), -SIGKILL, {"open transaction"});
   teller.commit();
   says(platform.run("recover", "eu"), 0);
-  EVENTUALLY(platform.values("central", "bids") == sorted(joined(Range{0, 100}, {"<value-2>"})));
+  teller.send("bids", 3).commit();
+  for (const char* name : {"eu", "central"})
+    EVENTUALLY(platform.values(name, "bids") == sorted(joined(Range{0, 100}, {"<value-2>", "<value-3>"})));
+  says(platform.run("verify", "--deep"), 0);
 }
 
 // First during the recovery. Then before the archive has all of the restored topic, but with new records.
@@ -269,7 +329,8 @@ void another_id(Site& site) {
 }
 
 const Subject kSubject("platform-recover",
-                       {SCENARIO(region), SCENARIO(interrupted_under_load),
+                       {SCENARIO(region), SCENARIO(interrupted_under_load), SCENARIO(batches_in_flight),
+                        SCENARIO(abort_while_a_transaction_is_half_copied),
                         SCENARIO(open_transaction_in_the_held_region), SCENARIO(lost_again), SCENARIO(centre),
                         SCENARIO(centre_lost_twice), SCENARIO(centre_whose_source_has_deleted_records),
                         SCENARIO(way_back_copies_nothing),

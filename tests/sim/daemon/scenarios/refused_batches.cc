@@ -1,5 +1,6 @@
 // An idempotent producer has several batches under way. The first is refused, and the reason has passed when
 // the next arrives.
+#include "scenarios/archived.h"
 #include "scenarios/clients.h"
 
 namespace tributary::sim::daemon::refused_batches {
@@ -83,10 +84,74 @@ void former_leader_reports_no_gap(Site& site) {
   EXPECT(gets(former, 2, kNotLeaderOrFollower));
 }
 
+std::vector<Write> batches_of(int producer, const Ids& sequences) {
+  std::vector<Write> writes;
+  for (const int sequence : sequences)
+    writes.push_back({{{"orders", 0}}, producer + sequence, ProducerId{producer}, sequence, 0, hour(23)});
+  return writes;
+}
+
+void write_first_batch(Site& site) {
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  EVENTUALLY(Line(site, 1).produce(batches_of(10, {0})) == std::vector{kNone});
+}
+
+// Another broker has refused each producer's oldest batch, so this one knows nothing of it. The log has a
+// batch of producer 10. Producer 20 is new, and the earlier batches of producer 30 were never copied.
+void expect_no_overtaking(Site& site, int node) {
+  Line line(site, node);
+  const auto all_get = [&](int producer, const Ids& sequences, ErrorCode error) {
+    return line.produce(batches_of(producer, sequences)) == std::vector(sequences.size(), error);
+  };
+  EVENTUALLY(all_get(10, {2, 3}, kOutOfOrderSequenceNumber));
+  EXPECT(all_get(10, {0, 1, 2}, kNone));
+  EXPECT(all_get(20, {1, 2}, kNotEnoughReplicas) && all_get(20, {0, 1, 2}, kNone));
+  EXPECT(all_get(30, {6, 7}, kNotEnoughReplicas) && all_get(30, {5, 6, 7}, kNotEnoughReplicas));
+  EXPECT(all_get(30, {5, 6, 7}, kNone));
+  site.via(node).expect_records("orders", {"10", "11", "12", "20", "21", "22", "35", "36", "37"});
+}
+
+void after_a_restore(Site& site) {
+  use_bucket(site, "orders");
+  write_first_batch(site);
+  wait_for_upload("orders", 1);
+  site.tool("topic delete orders");
+  site.tool("restore orders --wait");
+  expect_no_overtaking(site, 1);
+}
+
+void promote_at(Site& site, int node) {
+  EVENTUALLY(has(site.via(node).attempt("link describe other").output, "mirroring"));
+  site.via(node).tool("link promote other");
+  EVENTUALLY(has(site.via(node).tool("link describe other"), "promoted"));
+}
+
+void move_to_second_cluster(Site& site) {
+  write_first_batch(site);
+  site.start_alone(2);
+  site.via(2).tool("link create other --source {} --topic orders", site.address(1));
+  promote_at(site, 2);
+}
+
+void after_a_promotion(Site& site) {
+  move_to_second_cluster(site);
+  expect_no_overtaking(site, 2);
+}
+
+void after_a_failback(Site& site) {
+  move_to_second_cluster(site);
+  site.via(1).attempt("link create other --source {} --topic orders", site.address(2));
+  EVENTUALLY(site.via(1).attempt("link failback other"));
+  promote_at(site, 1);
+  expect_no_overtaking(site, 1);
+}
+
 const Subject kSubject("refused-batches",
                        {SCENARIO(topic_is_not_known_yet), SCENARIO(broker_does_not_lead_yet),
                         SCENARIO(too_few_replicas), SCENARIO(gap_is_still_reported),
-                        SCENARIO(former_leader_reports_no_gap)});
+                        SCENARIO(former_leader_reports_no_gap), SCENARIO(after_a_restore),
+                        SCENARIO(after_a_promotion), SCENARIO(after_a_failback)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::refused_batches
