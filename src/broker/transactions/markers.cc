@@ -10,13 +10,19 @@ namespace {
 
 using wire::ErrorCode;
 
-// Records that were set aside return with their own markers, and no client has written to the partition yet.
-// So this marker belongs to a later transaction without records here. It must not end one that is half
-// copied.
-ErrorCode answer_while_records_return(const replica::Partition& partition, const txn::Marker& marker) {
+// While a recovery moves a partition's records, a transaction can add the partition but not write to it. Its
+// marker must not extend a log that is being set aside, nor end an earlier transaction that is half copied
+// back. Returns null if the marker is to be written.
+std::optional<ErrorCode> answer_during_recovery(const replica::Partition& partition,
+                                                const txn::Marker& marker) {
+  if (!partition.is_restoring) return std::nullopt;
+  if (!partition.is_copy) {
+    const bool have_all_ended = partition.last_stable_offset() == partition.log().next_offset();
+    return have_all_ended ? std::optional(ErrorCode::kNone) : std::nullopt;
+  }
   const auto producer = partition.log().find_producer(marker.to_record().producer_id);
-  const bool is_open = producer && producer->current_transaction_start >= 0;
-  return is_open ? ErrorCode::kNotEnoughReplicas : ErrorCode::kNone;
+  const bool is_half_copied = producer && producer->current_transaction_start >= 0;
+  return is_half_copied ? ErrorCode::kNotEnoughReplicas : ErrorCode::kNone;
 }
 
 // Appends one marker to one partition. Runs on the partition's shard.
@@ -32,8 +38,7 @@ class MarkerAppend final : public replica::AppendObserver, public std::enable_sh
     // Only the link writes to a mirror. So the transaction has no records here, and a marker would take an
     // offset that belongs to a record of the source.
     if (place.partition->is_mirror) return end(ErrorCode::kNone);
-    if (place.partition->is_copy && place.partition->is_restoring)
-      return end(answer_while_records_return(*place.partition, marker));
+    if (const auto answer = answer_during_recovery(*place.partition, marker)) return end(*answer);
     end_in_time(here);
     if (name.topic == kOffsetsTopic) return append_by_coordinator(here, name, marker);
     if (is_admitted(here, name, marker)) append(here, *place.partition, marker.to_record());

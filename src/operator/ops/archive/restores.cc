@@ -1,4 +1,4 @@
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -198,6 +198,26 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
   return false;
 }
 
+// An operator may have changed the topic that the restored one replaces.
+Status note_replaced_configs(Session& session, const RestoreOrder& order) {
+  constexpr int8_t kDynamicTopicConfig = 1;
+  TRIBUTARY_ASSIGN(const auto described,
+                   describe_configs(session, {{ConfigResource::Type::kTopic, order.into}}, {}));
+  std::vector<std::string> replaced;
+  for (const ConfigEntry& entry : described.front()) {
+    const auto restored = order.configs.find(entry.name);
+    if (entry.source == kDynamicTopicConfig &&
+        (restored == order.configs.end() || restored->second != entry.value))
+      replaced.push_back(fmt::format("{}={}", entry.name, entry.value.value_or("")));
+  }
+  if (!replaced.empty())
+    session.report.note(
+        fmt::format("{0}: the archived configs replace {1}. To set a value again afterwards, use 'tributary "
+                    "topic alter-config {0}'",
+                    order.into, fmt::join(replaced, ", ")));
+  return {};
+}
+
 }  // namespace
 
 Result<ArchiveSource> find_source(Session& session, const RestoreOptions& options,
@@ -290,6 +310,7 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
     session.report.note(fmt::format("{}: {}, so the restored one takes its place", order.into,
                                     order.sets_aside ? "new records of this topic are set aside"
                                                      : "the declared topic has never had a record"));
+    if (order.sets_aside) TRIBUTARY_TRY(note_replaced_configs(session, order));
     if (options.dry_run) return true;
   }
   if (options.dry_run)

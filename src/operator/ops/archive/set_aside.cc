@@ -85,7 +85,10 @@ Result<std::string> advance_copy(Session& session, WholeCopy& copy, const std::v
     if (end.error != wire::ErrorCode::kNone)
       return fmt::format("partition {}: {}", id.second, wire::error_name(end.error));
     if (stable[id].offset != end.offset)
-      return fmt::format("partition {} waits for its replicas, or for an open transaction", id.second);
+      return fmt::format(
+          "partition {} waits for its replicas, or for an open transaction to end or time out. 'tributary "
+          "txn list -t {}' shows open transactions, and 'tributary txn abort ID' ends one",
+          id.second, id.first);
     copy.ends[id] = end.offset;
   }
   if (std::ranges::all_of(copy.ends, [](const auto& end) { return end.second == 0; })) return "";

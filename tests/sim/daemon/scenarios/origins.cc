@@ -281,6 +281,8 @@ void producers_wait_while_records_are_aside(Site& site) {
   EXPECT(line.produce_one(write) == ErrorCode::kNone);
   site.tool("topic create __tributary_aside_orders -p 1");
   EXPECT(line.produce_one(write) == ErrorCode::kNotEnoughReplicas);
+  Teller(site, "teller").send_in_vain("orders", 1).abort();
+  THROUGHOUT(2 * kSecond, site.partition("orders").end == 1);  // or the copy would be outdated
   site.tool("topic delete __tributary_aside_orders");
   EVENTUALLY(line.produce_one(write) == ErrorCode::kNone);
 }

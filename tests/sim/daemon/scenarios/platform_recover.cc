@@ -56,7 +56,9 @@ void region(Site& site) {
   for (const char* topic : {"eu.orders", "bids"}) EVENTUALLY(platform.values("central", topic).size() == 120);
   start_empty(site, platform, "eu");
   eu.produce("orders", Range{500, 510});
-  const Words losses{"do not come back: gone", "begin empty: clicks", "their copied offsets pass them"};
+  eu.tool("topic alter-config orders -s segment.ms=7777777");
+  const Words losses{"orders: the archived configs replace segment.ms=7777777", "do not come back: gone",
+                     "begin empty: clicks", "their copied offsets pass them"};
   const Outcome dry = platform.run("recover", "eu --dry-run");
   says(dry, 0, losses);
   EXPECT(has(dry.output, "central/eu.orders: offsets 100 to 119") &&
