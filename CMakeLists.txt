@@ -3,6 +3,9 @@ if(NOT CMAKE_CXX_COMPILER)
   find_program(CMAKE_CXX_COMPILER NAMES clang++-19 clang++-18 clang++ REQUIRED)
 endif()
 project(tributary VERSION 0.2.1 LANGUAGES CXX)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is Clang ${CMAKE_CXX_COMPILER_VERSION}, which is too old. Install Clang 18 or 19.")
+endif()
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -17,6 +20,7 @@ set(TRIBUTARY_SANITIZE "" CACHE STRING "address,undefined | thread | empty")
 option(TRIBUTARY_COVERAGE "count the lines of broker and ops that daemon_sim reaches" OFF)
 # Another compiler or library may warn about more, and that must not stop a user's build.
 option(TRIBUTARY_WERROR "treat warnings as errors, and check format strings while compiling" $ENV{CI})
+option(BUILD_TESTING "build the tests, which need GoogleTest and GoogleMock" ON)
 option(TRIBUTARY_FUZZ "build the libFuzzer targets" OFF)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
@@ -87,5 +91,7 @@ tributary_program(tributary operator/cli/main LINKS tributary_cli)
 
 include(TributaryInstall)
 
-enable_testing()
-add_subdirectory(tests)
+if(BUILD_TESTING)
+  enable_testing()
+  add_subdirectory(tests)
+endif()

@@ -1,16 +1,14 @@
 # The commands of this tree. `make` alone lists them.
 # One job for each core, as far as each has 1.5 GB of memory.
 JOBS ?= $(shell awk -v cores=$$(nproc) '/^MemTotal/ { fit = int($$2 / 1500000); print (fit < 1 ? 1 : fit < cores ? fit : cores) }' /proc/meminfo)
-CONFIGURE = cmake -S . -G Ninja --log-level=WARNING
-BUILD = cmake/build --jobs $(JOBS)
-ASAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=address,undefined
-TSAN = -DCMAKE_BUILD_TYPE=Debug -DTRIBUTARY_SANITIZE=thread
+# Under sudo, the user who owns the tree builds and runs, so that the next `make` works without sudo.
+AS_OWNER := $(if $(filter 0:$(SUDO_UID),$(filter-out 0:0,$(shell id -u):$(shell stat -c %u .))),setpriv --reuid $(SUDO_UID) --regid $(SUDO_GID) --init-groups env HOME=$(shell echo ~$(SUDO_USER)))
+BUILD = $(AS_OWNER) cmake/build --jobs $(JOBS)
 NAME =
 SECONDS_EACH ?= 60
 SECURE_OPTION = $(if $(filter 1,$(SECURE)),--secure)
-CONFIG ?= config/laptop.yaml
-REGISTRY ?= $(if $(filter config/laptop.yaml,$(CONFIG)),127.0.0.1:8081)
-REGISTRY_OPTION = $(if $(REGISTRY),--set schema.registry.listen=$(REGISTRY))
+PORT =
+ONE_BROKER = examples/one-broker $(if $(CONFIG),--config $(CONFIG)) $(if $(PORT),--port $(PORT)) $(if $(filter undefined,$(origin REGISTRY)),,--registry=$(REGISTRY))
 PREFIX ?= /usr/local
 IS_PLAIN = $(filter 0,$(OPTIMIZE))
 export ASAN_OPTIONS = detect_stack_use_after_return=1:strict_string_checks=1
@@ -22,10 +20,9 @@ help:
 
 ## Try it
 
-run: broker    ## build, start one broker with config/laptop.yaml, data in ./data and schemas at REGISTRY (127.0.0.1:8081); installs missing packages first
-	@echo "The log line 'console:' has the address of the console. Ctrl-C stops the broker."
+run: broker    ## install packages, build, and start one broker with its data in ./data; options: PORT, REGISTRY (HOST:PORT), CONFIG (a file)
 	@echo "The command-line tool is built while the broker runs. A line will say when build/release/bin/tributary is ready."
-	@setpriv --pdeathsig TERM nice $(BUILD) --quiet tributary & exec build/release/bin/tributaryd --config $(CONFIG) $(REGISTRY_OPTION)
+	@exec $(AS_OWNER) sh -c 'setpriv --pdeathsig TERM nice cmake/build --jobs $(JOBS) --quiet tributary & exec $(ONE_BROKER)'
 
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
 	@examples/three-brokers
@@ -58,31 +55,32 @@ platform-demo: programs
 
 ## Build and install
 
-programs: program-tools    ## build the broker and the command-line tool, in build/release/bin
+programs: tools    ## build the broker and the command-line tool, in build/release/bin
 	@$(BUILD) tributaryd tributary
 
-broker: program-tools
+broker: tools
 	@$(BUILD) tributaryd
 
-build: tools    ## release build of everything, in build/release
+build: suite-tools    ## release build of everything, in build/release
 	@$(BUILD) all
 
 install: programs    ## copy the programs, manual pages, completions and the unit file to PREFIX (/usr/local), below DESTDIR
 	@.ci/install package
-	@cmake --build build/release --target installed
+	@$(BUILD) installed
 	@cmake --install build/release --prefix $(PREFIX) --strip
 
 optimized: tools    ## both programs in build/optimized, the broker with profile-guided and link-time optimization
+	@.ci/install llvm
 	@$(BUILD) tributaryd tributary tributary_loadgen filter_cost
 	@JOBS=$(JOBS) packaging/optimize
 
 package: $(if $(IS_PLAIN),programs,optimized)    ## make a Debian package, build/tributary_*.deb; OPTIMIZE=0 skips `make optimized`
 	@.ci/install package
-	@cmake --build build/release --target installed
+	@$(BUILD) installed
 	@$(if $(IS_PLAIN),,DAEMON=$(CURDIR)/build/optimized/tributaryd) packaging/deb
 
 image:    ## build docker/Dockerfile from the tracked files with buildah, compiling everything; needs root
-	@.ci/install machines
+	@.ci/install suites machines
 	@cd tests && python3 -m harness.deploy.image
 
 clean:    ## remove the builds; data stays
@@ -90,21 +88,22 @@ clean:    ## remove the builds; data stays
 
 ## Check a change
 
-check: build    ## ten minutes after the build: unit tests, new seeds of the simulator, and the suites that the change touches
-	@.ci/run --check
+check: build    ## the quick part of CI: structure, unit tests, simulators and real brokers
+	@.ci/run check
 
 test: tools    ## unit tests, and the simulators with fixed seeds
 	@$(BUILD) tested
-	@JOBS=$(JOBS) .ci/unit build/release
+	@JOBS=$(JOBS) $(AS_OWNER) .ci/unit build/release
 
-lint: tools    ## structure, format, the console, new scripts and, for files that differ from main, clang-tidy
+lint: build    ## structure, format, the console, new scripts, and clang-tidy for the files that differ from origin/main
 	@.ci/lint
+	@.ci/tidy --since $$(git merge-base HEAD origin/main 2>/dev/null || echo HEAD)
 
 format:    ## lay out all sources
 	@.ci/install format
 	@git ls-files '*.cc' '*.h' | xargs -r clang-format-19 -i
 
-suite: $(if $(NAME),build,tools)    ## the suite NAME, with OPTIONS for its program; without NAME, the list of suites
+suite: $(if $(NAME),build,suite-tools)    ## the suite NAME, with OPTIONS for its program; without NAME, the list of suites
 	@set -f; tests/run $(NAME) -- $(OPTIONS)
 
 bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
@@ -117,18 +116,18 @@ bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS,
 tools:
 	@.ci/install
 
-program-tools:
-	@.ci/install --programs
+suite-tools:
+	@.ci/install suites
 
 bench-tools:
-	@.ci/install bench
+	@.ci/install suites bench
 
 java:
 	@.ci/install java
 
-asan tsan: tools
-	@$(CONFIGURE) -B build/$@ $(if $(filter asan,$@),$(ASAN),$(TSAN)) >/dev/null
-	@cmake --build build/$@ -j $(JOBS)
+asan tsan:
+	@.ci/install llvm
+	@$(BUILD) --kind $@ tested
 	@JOBS=$(JOBS) .ci/unit build/$@
 
 # Former names. The suites in SUITES_name stand for a name that is no suite or marker.
@@ -144,7 +143,7 @@ AFTER_BUILD = races planted recovery interop upgrade disks links archive hourly 
 AFTER_PROGRAMS = year marathon salt kubernetes compose charts exactly-once differential console
 
 $(AFTER_BUILD): build
-$(AFTER_PROGRAMS): programs
+$(AFTER_PROGRAMS): suite-tools programs
 $(AFTER_BUILD) $(AFTER_PROGRAMS):
 	@tests/run $(or $(SUITES_$@),$@) -- $(OPTIONS) $(if $(TESTS),"$(TESTS)")
 
@@ -153,7 +152,8 @@ platform: platform-demo
 sim: build
 	@.ci/simulate --seconds $(SECONDS_EACH)
 
-fuzz: tools
+fuzz:
+	@.ci/install llvm
 	@.ci/fuzz --seconds $(SECONDS_EACH)
 
 bad-days: build
@@ -172,6 +172,6 @@ wan: build
 	@tests/system/brokers/links-wan --long
 	@tests/interop/kafka/links --seconds 300
 
-.PHONY: help run cluster demo programs broker build install package image clean check test lint format suite bench tools program-tools bench-tools java
+.PHONY: help run cluster demo programs broker build install package image clean check test lint format suite bench tools suite-tools bench-tools java
 .PHONY: regions-demo secure-demo streams-demo queue-demo archive-demo platform-demo
 .PHONY: $(AFTER_BUILD) $(AFTER_PROGRAMS) asan tsan platform sim fuzz bad-days fault mixed wan

@@ -1,11 +1,12 @@
 # Compiler flags, sanitizers, and the third-party targets every room links by name.
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 CONFIG REQUIRED)
-find_package(fmt REQUIRED)
-find_package(spdlog REQUIRED)
-find_package(yaml-cpp REQUIRED)
-find_package(prometheus-cpp REQUIRED)
-find_package(nlohmann_json REQUIRED)
+# Packages near the folders of PATH, such as those of an active conda environment, would not match the system's other libraries.
+foreach(package fmt spdlog yaml-cpp prometheus-cpp nlohmann_json)
+  find_package(${package} CONFIG REQUIRED NO_SYSTEM_ENVIRONMENT_PATH)
+endforeach()
+# .ci/install unpacks Boost there if an older version is installed.
+find_package(Boost 1.81 CONFIG REQUIRED NO_SYSTEM_ENVIRONMENT_PATH PATHS ${CMAKE_SOURCE_DIR}/build/packages/usr)
+include_directories(SYSTEM ${Boost_INCLUDE_DIRS})
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 add_library(tl_expected INTERFACE)

@@ -11,7 +11,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends binutils
 ARG PROGRAMS=""
 WORKDIR /source
 COPY .ci/install .ci/
-RUN [ -n "$PROGRAMS" ] || .ci/install
+RUN [ -n "$PROGRAMS" ] || .ci/install llvm
 COPY . .
 RUN if [ -z "$PROGRAMS" ]; then rm -rf build && make optimized; fi \
  && cd "${PROGRAMS:-build/optimized}" && install -D --strip -t /programs tributaryd tributary

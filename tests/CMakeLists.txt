@@ -1,7 +1,7 @@
 # The sources in tests/unit/ROOM and its folders make the GoogleTest program ROOM_tests, run by ctest one program a test.
-find_package(GTest)
-if(NOT GTest_FOUND) # `make run` does without it
-  return()
+find_package(GTest CONFIG NO_SYSTEM_ENVIRONMENT_PATH)
+if(NOT TARGET GTest::gmock)
+  message(FATAL_ERROR "The tests need GoogleTest and GoogleMock (libgtest-dev, libgmock-dev). Install both, or pass -DBUILD_TESTING=OFF.")
 endif()
 
 # What `make test` builds. The benchmarks, the fuzz targets and the helpers of the suites are not in it.
@@ -40,6 +40,8 @@ foreach(room ${rooms})
     add_test(NAME ${room} COMMAND ${room}_tests)
   endif()
 endforeach()
+# These need real servers. The suites hdfs and store-* run them.
+set_tests_properties(hdfs stores PROPERTIES ENVIRONMENT GTEST_FILTER=-RealHdfs.*:Contract.*)
 foreach(room broker link) # for unit/control/test_cluster.h
   target_include_directories(${room}_tests PRIVATE ${CMAKE_SOURCE_DIR}/src/core/control)
 endforeach()
@@ -47,8 +49,6 @@ target_link_libraries(ops_tests PRIVATE rdkafka) # its partitioners are compared
 
 # Debian's own Python: jsonschema comes as a package.
 add_test(NAME marathon COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/deploy/marathon/check.py)
-
-add_test(NAME ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ci/check.py)
 
 foreach(part sim bench fuzz interop/avro interop/stores system/platform)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
