@@ -10,7 +10,7 @@ MARKED = [pytest.param(suite, id=suite.name, marks=[getattr(pytest.mark, marker)
 @pytest.mark.parametrize("suite", MARKED)
 def test(suite: Suite, pytestconfig: pytest.Config) -> None:
     for need in suite.installs:
-        if subprocess.call([".ci/install", need], cwd=ROOT):
+        if subprocess.call(["timeout", "--foreground", "900", ".ci/install", need], cwd=ROOT):
             pytest.fail(f"{suite.name} has not run: it needs {need}", pytrace=False)
     arguments = pytestconfig.getoption("arguments")
     seconds = 0 if arguments else suite.seconds

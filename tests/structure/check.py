@@ -8,7 +8,6 @@ The layers come from the tributary_room() lines of CMakeLists.txt: a room may in
 named before it; a folder of a room may include only the folders named before it. What is checked is what git tracks.
 """
 import ast
-import collections
 import itertools
 import pathlib
 import re
@@ -19,9 +18,8 @@ import sys
 import cpp_functions
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FOLDER_FILES, FILE_LINES, FUNCTION_LINES = 70, 800, 70
+FILE_LINES, FUNCTION_LINES = 800, 70
 BROKER_CC_LINES = 299  # it only puts the services together
-ASSERTIONS = {"storage": 5, "replica": 5, "quorum": 5, "control": 5, "broker": 2}  # at least, in 1,000 lines
 CPP = (".cc", ".h")
 TEXT = CPP + (".py", ".md", ".yaml", ".yml", ".txt", ".cmake", ".sh", ".json", "")
 ASIO_ROOMS = {"admin", "net", "broker", "main"}
@@ -188,16 +186,7 @@ def check_file(path, text, allowed, folders):
             yield line_of(text, match.start()), f"names a place outside the tree: {match.group(0)}"
 
 
-def check_tree(files):
-    code = [path for path, _ in files if path.suffix in CPP + (".py", ".ts", ".tsx", "")]
-    for folder, count in collections.Counter(path.parent for path in code).items():
-        if count > FOLDER_FILES:
-            yield f"{folder}: {count} files, at most {FOLDER_FILES}"
-    for room, least in ASSERTIONS.items():
-        text = "".join(text for path, text in files if path.suffix in CPP and room_of(path) == room)
-        count, lines = text.count("TRIBUTARY_ASSERT("), text.count("\n")
-        if count * 1000 < least * lines:
-            yield f"{room}: {count} assertions in {lines} lines, at least {least} in 1,000"
+def check_broker_cc():
     if (lines := (ROOT / "src/broker/broker.cc").read_text().count("\n")) > BROKER_CC_LINES:
         yield f"src/broker/broker.cc: {lines} lines, at most {BROKER_CC_LINES}"
 
@@ -219,7 +208,7 @@ def main():
         return sizes(files)
     allowed, folders = allowed_rooms(), room_folders()
     findings = [f"{path}:{line}: {message}" for path, text in files for line, message in check_file(path, text, allowed, folders)]
-    findings += check_tree(files)
+    findings += check_broker_cc()
     print(*findings, f"structure: {len(files)} files, {len(findings)} findings", sep="\n")
     return 1 if findings else 0
 

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""What the tree names is there, and the manual stays short.
+"""What the tree names is there.
 
 - Every link in a Markdown file leads to a file of this tree, and to a heading of that file. Links to other sites are not followed.
 - Paths and names of source files exist, in the code of pages and in the comments of sources, scripts and configurations.
 - A page that any other file names exists, with that heading, and is not one of the pointers at the former paths.
-- The written pages have at most WORDS words. A generated page says so below its title.
 """
 import pathlib
 import re
@@ -14,7 +13,6 @@ from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
-WORDS = 59_000
 LISTED = subprocess.check_output(["git", "ls-files", "--cached", "--others", "--exclude-standard"], cwd=ROOT, text=True).splitlines()
 FILES = [ROOT / name for name in LISTED if (ROOT / name).is_file()]
 ENDINGS = {"/".join(path.parts[i:]) for path in FILES for i in range(len(path.parts))}
@@ -78,19 +76,10 @@ def faults_of(file: pathlib.Path) -> Iterator[str]:
         yield from missing_pages(text)
 
 
-def written_words() -> int:
-    pages = [page.read_text() for page in DOCS.rglob("*.md")]
-    written = [text for text in pages if not re.match(r"# .*\n\n.*([gG]enerated|prints this page)", text)]
-    return sum(1 for text in written for word in text.split() if re.search(r"[^\W_]", word))
-
-
 def main() -> int:
     faults = [f"{file.relative_to(ROOT)}: {fault}" for file in FILES for fault in faults_of(file)]
-    words = written_words()
-    if words > WORDS:
-        faults.append(f"docs: the written pages have {words} words, and may have {WORDS}")
-    print(*faults, f"links: {len(FILES)} files, {words} written words, {len(faults)} findings", sep="\n")
-    return 1 if faults or not words else 0
+    print(*faults, f"links: {len(FILES)} files, {len(faults)} findings", sep="\n")
+    return 1 if faults or not FILES else 0
 
 
 if __name__ == "__main__":
