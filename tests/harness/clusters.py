@@ -4,19 +4,21 @@ import pathlib
 import random
 import subprocess
 from collections.abc import Callable, Iterator, Sequence
+from typing import Self
 
 from harness import BIN, ROOT
 from harness.waiting import PATIENCE, until
 
-__all__ = ["BIN", "OURS", "PATIENCE", "ROOT", "Cluster", "batches", "expect_mirror", "until"]
-OURS = ROOT / "tests/interop/cluster"
+__all__ = ["BIN", "KAFKA", "OURS", "PATIENCE", "ROOT", "Cluster", "batches", "expect_mirror", "until"]
+OURS, KAFKA = ROOT / "tests/interop/cluster", ROOT / "tests/interop/apache-kafka"
 HEADER = 61  # of a batch: its offset, its size from there on, the leader's epoch, ...
 CONTROL = 0x20  # in its attributes
 
 
 class Cluster:
     """`properties` of a broker that listens elsewhere than on 127.0.0.1 need its `host`; `wrapper` is a command before the daemon's.
-    `properties_of` tells what only one of them has. `options` are those of the tool, for every command."""
+    `properties_of` tells what only one of them has. `options` are those of the tool, for every command. The end of a `with` block stops
+    the brokers."""
 
     def __init__(self, program: pathlib.Path | str, directory: pathlib.Path, port: int, brokers: int = 1, properties: str = "",
                  host: str = "127.0.0.1", wrapper: str = "", properties_of: Callable[[int], str] | None = None,
@@ -29,7 +31,17 @@ class Cluster:
         if properties_of:
             for broker in range(1, brokers + 1):
                 (directory / f"more.properties.{broker}").write_text(properties_of(broker))
-        self.verb("start", "--port", str(port), "--brokers", str(brokers), "--properties", str(directory / "more.properties"))
+        try:
+            self.verb("start", "--port", str(port), "--brokers", str(brokers), "--properties", str(directory / "more.properties"))
+        except BaseException:
+            self.verb("stop")  # some of the brokers may be running
+            raise
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.verb("stop")
 
     def verb(self, name: str, *more: str) -> None:
         environment = os.environ | {"TRIBUTARYD_WRAPPER": self.wrapper}
