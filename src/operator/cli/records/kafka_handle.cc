@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <future>
 #include <thread>
+#include <utility>
 
 #include "tributary/base/streams.h"
 #include "tributary/client/kafka_error.h"
@@ -55,6 +56,7 @@ void on_client_error(rd_kafka_t* client, int error, const char* reason, void* op
   } else if (const auto fatal = rd_kafka_fatal_error(client, nullptr, 0); is_denial(fatal)) {
     context.refusal = fail(Errc::kDenied, describe(fatal));
   } else if (error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
+    rd_kafka_brokers_add(client, std::exchange(context.fallback_addresses, {}).c_str());
     print_error(fmt::format("tributary: {}; trying to reconnect\n", reason));
   }
 }
@@ -111,7 +113,9 @@ Result<KafkaConfig> make_config(Session& session,
   KafkaContext& context = *config.context;
   TRIBUTARY_ASSIGN(context.security, to_kafka_security(session.login.settings));
   context.cluster = session.cluster().options();
-  TRIBUTARY_ASSIGN(context.cluster.bootstrap, working_addresses(session.cluster()));
+  TRIBUTARY_ASSIGN(const auto working, working_addresses(session.cluster()));
+  context.fallback_addresses = join(context.cluster.bootstrap);
+  context.cluster.bootstrap.insert(context.cluster.bootstrap.begin(), working.begin(), working.end());
   context.sasl = session.login.to_brokers.sasl;
   rd_kafka_conf_set_opaque(conf, &context);
   if (!session.options.verbose)
@@ -121,10 +125,9 @@ Result<KafkaConfig> make_config(Session& session,
     rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf, on_token_needed);
     rd_kafka_conf_enable_sasl_queue(conf, 1);
   }
-  std::vector<std::pair<std::string, std::string>> all = {
-      {"bootstrap.servers", join(context.cluster.bootstrap)},
-      {"client.id", "tributary-cli"},
-      {"reconnect.backoff.max.ms", "1000"}};
+  std::vector<std::pair<std::string, std::string>> all = {{"bootstrap.servers", join(working)},
+                                                          {"client.id", "tributary-cli"},
+                                                          {"reconnect.backoff.max.ms", "1000"}};
   all.insert(all.end(), context.security.settings.begin(), context.security.settings.end());
   all.insert(all.end(), settings.begin(), settings.end());
   char reason[512] = "";

@@ -25,6 +25,8 @@ struct FreeWith {
 struct KafkaContext {
   KafkaSecurity security;
   client::ClusterOptions cluster;
+  // The addresses that the user gave. librdkafka gets them once all brokers that it knows are down.
+  std::string fallback_addresses;
   std::shared_ptr<const sasl::Client> sasl;  // gives the tokens of OAUTHBEARER, on a thread of librdkafka
   // A broker has refused the login or a certificate. librdkafka would try again for ever.
   Status refusal;
