@@ -169,7 +169,7 @@ mixed: build
 	@$(if $(PARTS)$(SECURE_OPTION),true,tests/run kafka-brokers mixed-controllers)
 
 wan: build
-	@tests/system/brokers/links-wan --long
+	@tests/bench/wan
 	@tests/interop/kafka/links --seconds 300
 
 .PHONY: help run cluster demo programs broker build install package image clean check test lint format suite bench tools suite-tools bench-tools java
