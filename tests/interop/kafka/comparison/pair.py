@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 from harness.clusters import Cluster
 from harness.messages import Message
-from harness.wire import error_names, errors
+from harness.wire import errors
 
 from comparison import logs, producers, topics
 from comparison.client import Client
@@ -17,7 +17,7 @@ SHRINK_SECONDS = 10
 
 
 def guarded(client: Client, ask: Callable[[], Message]) -> Message:
-    """A closed connection or a malformed response is an answer too."""
+    """A closed connection or a malformed response becomes an answer with a `Cause`, so that it is reported with its steps."""
     try:
         return client.normalized(ask())
     except (OSError, ValueError, LookupError, struct.error) as failure:
@@ -74,7 +74,7 @@ class Trial:
         # Both get the request first, so that their transactions time out together.
         answers = [answer_to(client, step) for client in self._clients]
         kafka, ours = (answer | state_after(client, step) for client, answer in zip(self._clients, answers, strict=True))
-        assert "UNREADABLE" not in error_names(kafka), f"cannot read Kafka's answer to {step}: {kafka}"
+        assert "Cause" not in kafka, f"Kafka has given no answer to {step} that could be compared: {kafka}"
         time.sleep(0.001)  # no two steps may have the same log append time
         self.played += 1
         if kind := kind_of(step, kafka, ours):
@@ -109,9 +109,11 @@ class Pair:
 
     def play_with_restart(self, scripts: dict[str, list[Step]], signal: str) -> list[Trial]:
         """Both brokers restart once, when each list of steps is half done."""
-        trials = [self._trial(steps, name) for name, steps in scripts.items()]
-        for trial in trials:
-            trial.play_until(len(trial.steps) // 2)
+        trials = []
+        for name, steps in scripts.items():
+            trial = self._trial(steps, name)
+            trial.play_until(len(steps) // 2)
+            trials.append(trial)
         for cluster in self._clusters:
             cluster.verb("kill", "1", signal)
             cluster.verb("resume", "1")
