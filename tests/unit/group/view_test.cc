@@ -462,6 +462,14 @@ TEST_F(DamagedViewTest, MissingManifest_IsBegunAnew) {
   damage("MANIFEST", [](const auto& path) { std::filesystem::remove(path); });
   expect_begun_anew();
 }
+// RocksDB's message contains the path, and so the word "lock".
+TEST_F(DamagedViewTest, MissingManifestBelowBlockstorage_IsNotTakenForALock) {
+  damage("MANIFEST", [](const auto& path) { std::filesystem::remove(path); });
+  std::filesystem::rename(directory(), root_ / "blockstorage");
+  const auto opened = View::open((root_ / "blockstorage").string(), {});
+  ASSERT_TRUE(opened) << opened.error().message;
+  EXPECT_NE((*opened)->reset_reason(), "");
+}
 TEST_F(DamagedViewTest, MissingTable_IsBegunAnew) {
   damage("0000", [](const auto& path) {
     if (path.extension() == ".sst") std::filesystem::remove(path);

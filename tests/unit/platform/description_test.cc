@@ -123,6 +123,10 @@ TEST(Description, ClustersTopic_IsMergedWithItsKindsByKey) {
   EXPECT_THAT(text, HasSubstr("bids: {partitions: 6}\n"));
   EXPECT_THAT(text, HasSubstr("orders: {config: {retention.ms: 7d, segment.ms: 1h}, partitions: 24}\n"));
   EXPECT_THAT(text, HasSubstr("own: {}\n"));
+  const std::string with_config =
+      edited(kSmall, "region: aws/eu-west-1", "topics: {bids: {config: {segment.ms: 1h}}}");
+  EXPECT_THAT(files_of(with_config, "eu-west"),
+              HasSubstr("bids: {partitions: 6, config: {segment.ms: 1h}}\n"));
 }
 
 TEST(Description, RenamedCluster_ChangesOnlyItsLabel) {

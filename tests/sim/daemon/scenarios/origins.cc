@@ -73,6 +73,19 @@ void region_is_ahead_of_the_centre(Site& site) {
   expect_in_centre(platform, joined(Range{0, 100}, Range{1000, 1010}));
 }
 
+void centre_is_restored_with_a_new_id(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform, 100);
+  platform.wait_until_archived("central");
+  platform.link()["paused"] = true;  // with a new id, nothing else keeps it from creating the topics
+  restore(platform, "central", kOtherId);
+  platform.link().erase("paused");
+  platform.render();
+  platform.deploy("central");
+  send(platform, {100, 110});
+  expect_in_centre(platform, Range{0, 110});
+}
+
 void region_is_shorter_than_the_centre(Site& site) {
   Platform platform(site);
   platform.link()["groups"] = "billing";
@@ -293,7 +306,8 @@ const Subject kSubject(
      SCENARIO(shifted_mirror_fails_over_and_back), SCENARIO(mirror_ends_a_lost_transaction),
      SCENARIO(centre_is_held_until_it_is_restored), SCENARIO(empty_region_starts_anew),
      SCENARIO(link_keeps_away_from_an_unrelated_cluster), SCENARIO(partitions_are_added_on_both_sides),
-     SCENARIO(deleted_targets_get_no_second_rows), SCENARIO(producers_wait_while_records_are_aside)});
+     SCENARIO(deleted_targets_get_no_second_rows), SCENARIO(producers_wait_while_records_are_aside),
+     SCENARIO(centre_is_restored_with_a_new_id)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::origins

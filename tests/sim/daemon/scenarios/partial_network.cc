@@ -107,6 +107,16 @@ void cut_from_one_follower(Site& site) {
   heal(site);
 }
 
+// The other direction: the follower's requests arrive, but the leader's responses do not.
+void cut_towards_one_follower(Site& site) {
+  site.form();
+  const auto [leader, follower] = others(site.controller());
+  Traffic traffic(site, leader);
+  site.cut(leader, follower);
+  traffic.outlast_cut_and_end();
+  heal(site);
+}
+
 void cut_from_both_followers(Site& site) {
   site.separate({4}, {1, 2, 3});
   site.form({1, 2, 3, 4});
@@ -150,10 +160,11 @@ void former_coordinator_names_no_old_offset(Site& site) {
   EXPECT(error_of_former() != ErrorCode::kNone);
 }
 
-const Subject kSubject("partial-network", {SCENARIO(cut_from_controller), SCENARIO(cut_from_all_nodes),
-                                           SCENARIO(cut_from_one_follower), SCENARIO(cut_from_both_followers),
-                                           SCENARIO(follower_that_only_pauses_stays_in_sync),
-                                           SCENARIO(former_coordinator_names_no_old_offset)});
+const Subject kSubject("partial-network",
+                       {SCENARIO(cut_from_controller), SCENARIO(cut_from_all_nodes),
+                        SCENARIO(cut_from_one_follower), SCENARIO(cut_towards_one_follower),
+                        SCENARIO(cut_from_both_followers), SCENARIO(follower_that_only_pauses_stays_in_sync),
+                        SCENARIO(former_coordinator_names_no_old_offset)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::partial_network

@@ -15,5 +15,12 @@ TEST(ProtocolDocs, PageInTheTree_IsWhatTheTableSays) {
   EXPECT_TRUE(text.str() == protocol_docs_markdown()) << "make it anew with tributaryd --print-protocol-docs";
 }
 
+// The notes below the table are not generated from it, so they can contradict it.
+TEST(ProtocolDocs, Notes_DoNotCallAListedApiUnsupported) {
+  const std::string page = protocol_docs_markdown();
+  EXPECT_NE(page.find("| ConsumerGroupHeartbeat |"), std::string::npos);
+  EXPECT_EQ(page.find("UNSUPPORTED_VERSION"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace tributary::broker
