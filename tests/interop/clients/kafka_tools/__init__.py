@@ -1,0 +1,1 @@
+"""The steps of the program kafka-tools, and what runs them."""
