@@ -2,6 +2,8 @@
 // adds partitions, in any order. A record may only be missing if it was in no archive and in no other cluster
 // when its cluster was lost, or if `platform verify` names it. The regions register schemas all the time, and
 // the centre must have the right one for each record.
+#include <re2/re2.h>
+
 #include "os/network.h"
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"
@@ -39,6 +41,7 @@ struct Registered {
 
 struct State {
   bool is_held = false;
+  bool is_cut = false;          // a region from the centre
   bool is_failed_over = false;  // of a region: its orders are written in the centre
   int partitions = 2;           // of bids
 };
@@ -161,8 +164,37 @@ class Story {
   void archive(const std::string& region) {
     const std::string name = below(3) == 0 ? kCentre : region;
     if (states_[name].is_held) return;
+    wait_until_archived(name);
+  }
+
+  // A transaction in a mirror stays open while its region is lost or cut off, and the archive waits for it.
+  // The centre owes no record from there on, because no consumer could read it.
+  bool waits_for_region(const Json& topic) {
+    const std::string name = topic.at("topic");
+    if (!name.ends_with(".orders")) return false;
+    const State& region = states_.at(name.substr(0, name.find('.')));
+    const auto is_late = [](const Json& finding) { return finding.at("kind") == "late"; };
+    return (region.is_held || region.is_cut) && !region.is_failed_over &&
+           std::ranges::all_of(topic.at("findings"), is_late) &&
+           re2::RE2::PartialMatch(at(kCentre).attempt("archive status --output json").output,
+                                  name + R"(-0: [^"]*behind a transaction)");
+  }
+
+  void wait_until_archived(const std::string& name) {
     admit_all();
-    platform_.wait_until_archived(name);
+    os::sleep(2 * kSecond);
+    wait_until("the archive has all that it can have", kPatience, [&] {
+      const Outcome verified = at(name).attempt("archive verify --output json");
+      if (verified.code != 1 || verified.output.empty()) return verified.code == 0;
+      const Json report = verified.json();
+      int waiting = 0;
+      for (const Json& topic : report.at("topics")) {
+        if (topic.at("status") != "FAILED") continue;
+        if (!waits_for_region(topic)) unmet(topic.dump());
+        ++waiting;
+      }
+      return waiting > 0 && report.at("settings_fault").is_null();
+    });
     note_archived(name);
   }
 
@@ -202,9 +234,7 @@ class Story {
   }
 
   void archive_and_stop(const std::string& name) {
-    admit_all();
-    platform_.wait_until_archived(name);
-    note_archived(name);
+    wait_until_archived(name);
     deny("PUT", platform_.id_of(name));
   }
 
@@ -235,6 +265,7 @@ class Story {
   }
 
   void cut(const std::string& region) {
+    states_[region].is_cut = true;
     for (const int from : Platform::nodes(region))
       for (const int to : Platform::nodes(kCentre)) site_.cut(from, to);
   }
@@ -258,7 +289,8 @@ class Story {
     at(region).tool("topic trim-prefix bids -p 0 -o end --no-confirm");
   }
 
-  void heal() const {
+  void heal() {
+    for (auto& [name, state] : states_) state.is_cut = false;
     os::heal_network();
     admit_all();
   }
@@ -290,6 +322,9 @@ class Story {
         sent_.at(static_cast<size_t>(number)).is_read = true;
       at(region).tool("group seek billing --to-offset {} -t {}:0", offset, topic);
     }
+    // The group has also passed trimmed bids, although a recovery brings them back.
+    const Offset committed = at(region).committed("billing", "bids");
+    for (Sent& one : sent_) one.is_read |= one.region == region && one.is_trimmed && one.offset < committed;
   }
 
   void change_role(const std::string& region) {
