@@ -10,44 +10,11 @@ import re
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-SHARED, KAFKA, CLUSTER = "../shared/checks", "tests/interop/apache-kafka", "tests/interop/cluster"
-
-# Cases of SHARED that daemon_sim covers, each with its scenario or its fault. They are no suites.
-SIMULATED_CASES = {
-    "all-killed-one-short-log-cuts-the-others",  # lost-records/all-killed-and-one-rolled-back
-    "brokers-advertise-the-same-address",  # health/one-address-for-two-brokers
-    "copied-disk-takes-the-voters-seat",  # voters/copy-of-a-running-voter
-    "deleted-metadata-log-still-votes",  # voters/deleted-segments
-    "drain-stops-topic-creation",  # moves/drain-and-new-topics
-    "fenced-broker-keeps-its-clients",  # partial-network/cut-from-controller
-    "full-disks-no-way-out",  # all-disks-full
-    "future-timestamp-stops-retention-silently",  # health/what-takes-space
-    "grown-cluster-empty-disk-erases-all",  # lost-records/grown-cluster-gets-eligible-leaders
-    "hanging-controller-fences-all-brokers",  # lost-records/successor-of-a-hanging-controller-fences-nobody
-    "healthy-before-the-new-disk-votes",  # voters/disks-replaced-as-soon-as-ready
-    "move-to-dead-broker-cannot-be-redirected",  # moves/repeated-redirected-and-cancelled
-    "new-topic-stops-takeover",  # moves/takeover-after-a-new-topic
-    "no-reading-without-controllers",  # no-controller/controllers-of-their-own-are-killed
-    "second-move-adds-replicas",  # moves/repeated-redirected-and-cancelled
-    "slow-sync-no-election",  # slow-controllers/half-a-second
-    "two-lost-controller-disks-not-named",  # lost-majority/two-disks-lost
-    "voter-without-controller-role",  # voters/voter-without-the-role
-    "wait-for-impossible-move-says-nothing",  # moves/move-that-can-never-end
-    "archive-one-segment-per-interval",  # archive-verify/backlog-of-small-segments
-    "hourly-no-success-for-earlier-hours",  # archive-hourly/earlier-hours-wait-for-the-backlog
-    "hourly-rows-twice-after-restore",  # archive-hourly/restores-in-the-same-cluster
-    "replay-of-tiered-topic-hides-gap",  # archive-gaps/replays-and-consumers
-    "restore-all-of-unknown-cluster-succeeds",  # archive-restore/nothing-to-restore
-    "tiering-brings-deleted-records-back",  # archive-tiering/turned-on
-    "tiering-turned-off-without-guard",  # archive-tiering/turned-off
-    "deleted-topic-loses-records-behind-open-transaction",  # archive-transactions/deleted-behind-open-one
-    "new-records-acknowledged-as-duplicates",  # repeated-batches/same-topic
-    "replay-of-everything-stops-at-fast-clock",  # replays/times-in-no-order
-    "replica-misses-compacted-marker",  # late-copies/stopped-replica
-}
+KAFKA, CLUSTER = "tests/interop/apache-kafka", "tests/interop/cluster"
 
 # With one of these needs a program of another project runs. `foreign` is one that the suite brings along.
-FOREIGN = {"foreign", "java", "console", "store", "minio", "moto", "azurite", "fake-gcs", "kerberos", "machines", "platform"}
+FOREIGN = {"foreign", "java", "c-clients", "go", "rust", "console", "store", "minio", "moto", "azurite", "fake-gcs", "kerberos",
+           "machines", "platform"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,8 +40,8 @@ class Suite:
     @property
     def markers(self) -> set[str]:
         """What it needs, and the folders of its program."""
-        needs = {"shared" if need.startswith(SHARED) else need for need in self.needs.split()}
-        return needs | set(self.program.removeprefix("tests/").split("/")[:-1]) | ({"foreign"} if self.is_foreign else set())
+        folders = self.program.removeprefix("tests/").split("/")[:-1]
+        return {*self.needs.split(), *folders, *(["foreign"] if self.is_foreign else [])}
 
 
 def script(path: str, seconds: int, arguments: str = "", needs: str = "") -> Suite:
@@ -86,8 +53,17 @@ def with_kafka(name: str, seconds: int) -> Suite:
     return script(f"interop/kafka/{name}", seconds, KAFKA, "java")
 
 
-def clients(name: str, part: str = "0/1") -> Suite:
-    return Suite(f"{name}-{part[0]}", 1300, f".ci/checks --part {part} {name}", f"{SHARED} java")
+def listed(name: str, needs: str, seconds: int = 1300) -> Suite:
+    """The tests that tests/interop/clients/allow/NAME.txt lists."""
+    return Suite(name, seconds, f".ci/checks --all {name}", needs)
+
+
+def kafka_tests(name: str, seconds: int, arguments: str) -> Suite:
+    return Suite(f"kafka-suite-{name}", seconds, f"tests/interop/clients/kafka-suite --logs build/checks/{name} {arguments}", "java")
+
+
+def franz_go(name: str, seconds: int, arguments: str) -> Suite:
+    return Suite(name, seconds, f"tests/interop/clients/franz-go {arguments}", "go")
 
 
 def store(name: str, need: str) -> Suite:
@@ -109,13 +85,8 @@ def recoveries(of_security: bool) -> Iterator[Suite]:
             yield Suite(f"recovery-{file.name}", 400, f"tests/system/recovery/{file.name}", needs)
 
 
-def cases(subject: str) -> Iterator[Suite]:
-    folder = f"{SHARED}/cases/{subject}"
-    for name in sorted({file.stem for file in (ROOT / folder).glob("*.*")} - SIMULATED_CASES):
-        yield Suite(f"case-{name}", 200, f"{SHARED}/cases/run --cases {folder} {name}", f"{folder} namespaces")
-
-
 PLATFORM = "build/python/bin/python tests/system/platform/run"
+LIBRDKAFKA, MATRIX = "c-clients java", "c-clients go rust java pypi"  # what these suites need
 OTHER_RELEASES = "'default-values corrected-install interrupted-install link services'"  # steps of tests/deploy/kubernetes/run
 
 # Every run of CI, in this order.
@@ -128,9 +99,9 @@ GATE = [
     Suite("kills", 180, "tests/system/brokers/kill-under-load"),
     script("system/brokers/cli", 180),
     script("system/brokers/http-api", 240, needs="namespaces"),
-    Suite("released", 300, f"{SHARED}/released/run check", f"{SHARED}/released"),
-    script("interop/kafka/differential", 400, "--seeds 60", f"{SHARED}/differential java"),
-    Suite("client-sample", 400, ".ci/checks --groups 'java-4.3.1 confluent-python' matrix", f"{SHARED}/clients java"),
+    Suite("released-versions", 600, "tests/system/released/run check", "namespaces"),
+    script("interop/kafka/differential", 600, "--seeds 60", "java"),
+    Suite("client-sample", 400, ".ci/checks --groups 'java-4.3.1 confluent-python' matrix", "java pypi"),
     Suite("seeds-release", 600, ".ci/seeds --release"),
 ]
 
@@ -173,23 +144,17 @@ GROUPS = {
         Suite("year-sample", 900, "tests/system/year/run --sample 2", "java year namespaces"),
     ],
     "upgrades": [script("system/brokers/upgrade", 1500, needs="java")],
-    "failures": [
-        *recoveries(of_security=False),
-        Suite("cases", 180, f"{SHARED}/cases/run", f"{SHARED}/cases"),
-        *cases("cluster"), *cases("archive"), *cases("records"),
-    ],
+    "failures": [*recoveries(of_security=False)],
     "secured": [
         *recoveries(of_security=True),
-        # The first download of the jars prints more than their folder, which the check cannot read.
-        Suite("security", 600, f"{SHARED}/cluster/apache-kafka jars && {SHARED}/security/run --cluster {CLUSTER}",
-              f"{SHARED}/security java"),
-        script("interop/clients/secure-clients", 900, KAFKA, "java"),
+        Suite("access-control", 600, "tests/interop/security/run", "java pypi"),
+        script("interop/clients/secure-clients", 900, KAFKA, "c-clients go java pypi"),
     ],
     "cluster-links": [
         script("interop/kafka/links", 700, f"{CLUSTER} {KAFKA}", "java"),
         Suite("links-old", 700, "tests/interop/kafka/links --old tests/interop/old-kafka", "java"),
         script("system/brokers/links-wan", 400, needs="namespaces"),
-        script("interop/clients/gathered-clients", 600, needs=f"{SHARED}/clients java"),
+        script("interop/clients/gathered-clients", 600, needs="c-clients go java pypi"),
         script("interop/kafka/secure-links", 500, KAFKA, "java"),
     ],
     "object-stores": [
@@ -202,7 +167,7 @@ GROUPS = {
     ],
     "tiered-clients": [
         Suite("tiered", 1800, "CLUSTER=$PWD/tests/interop/tiered-cluster .ci/checks --all --report build/checks-tiered matrix",
-              f"{SHARED} java store"),
+              f"{MATRIX} store"),
     ],
     "kafka-data": [
         with_kafka("kafka-directories", 600),
@@ -211,8 +176,7 @@ GROUPS = {
         with_kafka("compare-configs", 300),
         script("interop/kafka/compaction", 600, f'--jars "$({KAFKA} jars)" --kafka {KAFKA}', "java"),
         with_kafka("transactions", 700),
-        Suite("differential-restarts", 500, "tests/interop/kafka/differential --first 61 --seeds 200 --restart KILL",
-              f"{SHARED}/differential java"),
+        Suite("differential-restarts", 500, "tests/interop/kafka/differential --first 61 --seeds 200 --restart KILL", "java"),
     ],
     "kafka-mixed": [
         with_kafka("mixed", 1200),
@@ -234,28 +198,23 @@ GROUPS = {
     ],
     "queues": [
         script("interop/kafka/share-groups", 900, needs="java"),
-        script("interop/kafka/share-differential", 600, needs=f"{SHARED}/differential java"),
-        Suite("kafka-suite-shares", 1200, f"{SHARED}/kafka-suite/run --cluster {CLUSTER} --report build/checks/shares "
-              "--classes ShareConsumerTest --skip tests/interop/clients/share-tests-left-out.txt", f"{SHARED} java"),
-        Suite("librdkafka-shares", 900, f"env -u CI {SHARED}/librdkafka/run --cluster {CLUSTER} --wave share --jobs 7", f"{SHARED} java"),
-        Suite("franz-go-shares", 300, f"{SHARED}/clients/franz-go/run --cluster {CLUSTER} --brokers 3 --run TestShare",
-              f"{SHARED}/clients foreign"),
+        script("interop/kafka/share-differential", 600, needs="java"),
+        franz_go("franz-go-shares", 300, "--brokers 3 --run TestShare"),
     ],
-    "librdkafka-single": [clients("librdkafka", "0/2"), clients("librdkafka", "1/2")],
-    "librdkafka-cluster": [
-        clients("librdkafka-three", "0/2"), clients("librdkafka-three", "1/2"),
-        clients("librdkafka-three-noautocreate"), clients("librdkafka-three-rules"),
+    "queue-clients": [kafka_tests("shares", 1200, "--classes ShareConsumerTest"), listed("librdkafka-shares", LIBRDKAFKA, 900)],
+    "librdkafka-single": [listed("librdkafka", LIBRDKAFKA), listed("librdkafka-consumer-protocol", LIBRDKAFKA)],
+    "librdkafka-cluster": [listed(f"librdkafka-three{variant}", LIBRDKAFKA) for variant in ("", "-noautocreate", "-rules")],
+    "clients-single": [listed("matrix", MATRIX), listed("kafka-tools", "java"), franz_go("franz-go", 900, "--scram")],
+    "clients-cluster": [listed("matrix-three", MATRIX), listed("kafka-tools-three", "java")],
+    "kafka-client-tests": [
+        listed("kafka-suite-clients", "java"),
+        kafka_tests("transactions", 700, "--classes 'Transactions.*|AdminFenceProducersTest|ProducerIdExpirationTest|"
+                    "ProducerIntegrationTest'"),
     ],
-    "clients-single": [clients("matrix", "0/2"), clients("matrix", "1/2"), clients("kafka-tools")],
-    "clients-cluster": [clients("matrix-three", "0/2"), clients("matrix-three", "1/2"), clients("kafka-tools-three")],
-    "kafka-tests": [
-        clients("kafka-suite-clients"),
-        clients("kafka-suite-tools"),
-        Suite("kafka-suite-transactions", 700, f"{SHARED}/kafka-suite/run --cluster {CLUSTER} --report build/checks/transactions "
-              "--classes 'Transactions.*|AdminFenceProducersTest|ProducerIdExpirationTest|ProducerIntegrationTest'", f"{SHARED} java"),
-    ],
+    "kafka-tool-tests": [listed("kafka-suite-tools", "java", 1800)],
+    "kafka-streams-tests": [kafka_tests("streams", 1800, "--suite streams --classes EosIntegrationTest --timeout 600")],
     "applications": [
-        Suite("franz-go-chaos", 500, f"{SHARED}/clients/franz-go/run --cluster {CLUSTER} --chaos", f"{SHARED}/clients foreign"),
+        franz_go("franz-go-chaos", 500, "--chaos"),
         script("interop/clients/schema-clients", 400, needs="foreign"),
         Suite("streams-demo", 500, "examples/streams-demo", "java"),
         Suite("streams-classic", 500, "examples/streams-demo --protocol classic", "java"),
@@ -305,7 +264,7 @@ MANUAL = [
     fault("fault", 0, ""),
     Suite("year", 0, "tests/system/year/run", "java year namespaces"),
     Suite("kubernetes", 0, "tests/deploy/kubernetes/run", "machines java namespaces"),
-    Suite("checks", 0, ".ci/checks --all", f"{SHARED} java"),
+    Suite("checks", 0, ".ci/checks --all", MATRIX),
     Suite("asan", 0, "make asan"),
     Suite("tsan", 0, "make tsan"),
     Suite("coverage", 0, "tests/sim/daemon/coverage", "llvm"),

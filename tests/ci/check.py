@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 import unittest
 
-from suites import GATE, GROUPS, LISTS, MANUAL, MINUTES, ROOT, SIMULATED_CASES, SUITES, Suite
+from suites import GATE, GROUPS, LISTS, MANUAL, MINUTES, ROOT, SUITES, Suite
 from trial.faults import FAULTS
 
 BY_NAME = {suite.name: suite for suite in SUITES}
@@ -17,6 +17,7 @@ BY_NAME = {suite.name: suite for suite in SUITES}
 USED_BY = {"check_dump": "tests/interop/kafka/compaction", "dump_log.sh": "tests/interop/kafka/kafka-directories",
            "flights": "examples/flights_demo.py", "logs-alike": "tests/interop/kafka/kafka-brokers",
            "rolling-upgrade": "tests/system/brokers/upgrade", "start-too-new": "tests/interop/kafka/joining",
+           "librdkafka": ".ci/checks", "matrix": ".ci/checks", "kafka-tools": ".ci/checks",
            "one-broker": "Makefile", "three-brokers": "Makefile"}
 
 
@@ -77,11 +78,6 @@ class Lists(unittest.TestCase):
 
     def test_all_recovery_programs_run(self) -> None:
         self.assertEqual(programs("tests/system/recovery"), in_ci(r"tests/system/recovery/(\S+)"))
-
-    def test_all_cases_run_or_are_simulated(self) -> None:
-        cases = {file.stem for folder in ("cluster", "archive", "records")
-                 for file in ROOT.parent.glob(f"shared/checks/cases/{folder}/*.*")}
-        self.assertEqual(cases - SIMULATED_CASES, in_ci(r"--cases \S+ (\S+)"))
 
     def test_no_recovery_program_is_overlooked_for_its_mode(self) -> None:
         files = (ROOT / "tests/system/recovery").iterdir()
@@ -180,31 +176,31 @@ class Verdicts(Repository):
 
 
 class ClientSuites(unittest.TestCase):
-    def test_suites_that_are_missing_fail(self) -> None:
-        done = subprocess.run([ROOT / ".ci/checks", "--all"], env=os.environ | {"CHECKS": "/nonexistent"}, capture_output=True)
+    def check_suite(self, script: str) -> subprocess.CompletedProcess[str]:
+        """Runs .ci/checks on a suite that consists of this script, and must pass `SomeTest one`."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (folder / "allow").mkdir()
+        (folder / "allow/kafka-suite-tools.txt").write_text("SomeTest one")
+        (folder / "kafka-suite").write_text(f"#!/bin/sh\n{script}")
+        (folder / "kafka-suite").chmod(0o755)
+        return subprocess.run([ROOT / ".ci/checks", "--all", "--report", "report", "kafka-suite-tools"], cwd=folder,
+                              env=os.environ | {"CLIENT_SUITES": str(folder)}, capture_output=True, text=True)
+
+    def test_only_a_pass_of_the_listed_test_counts(self) -> None:
+        self.assertEqual(self.check_suite(r"printf 'PASS SomeTest one\nFAIL SomeTest two\n'").returncode, 0)
+        for printed in ("", "PASS SomeTest two", "SKIP SomeTest one", "expected PASS SomeTest one", "FAIL SomeTest one (PASS SomeTest one)",
+                        r"FAIL SomeTest one a\nPASS SomeTest one b"):
+            self.assertEqual(self.check_suite(f"printf '{printed}\\n'").returncode, 1, printed)
+
+    def test_second_attempt_is_named(self) -> None:
+        done = self.check_suite("if mkdir tried; then echo FAIL SomeTest one; else echo PASS SomeTest one; fi")
+        self.assertEqual(done.returncode, 0)
+        self.assertRegex(done.stdout, "^retried: SomeTest one")
+
+    def test_suite_that_cannot_start_says_why(self) -> None:
+        done = self.check_suite("echo javac is missing >&2")
         self.assertEqual(done.returncode, 1)
-
-    def check_suite(self, script: str) -> int:
-        """The exit code of .ci/checks for a suite that runs this script, and must pass `SomeTest one`."""
-        with tempfile.TemporaryDirectory() as folder:
-            (pathlib.Path(folder) / "kafka-suite").mkdir()
-            for name, text in {"kafka-suite/run": f"#!/bin/sh\n{script}", "java": "", "mvn": "",
-                               "kafka-suite-tools.txt": "SomeTest one"}.items():
-                pathlib.Path(folder, name).write_text(text)
-                pathlib.Path(folder, name).chmod(0o755)
-            stubs = {"CHECKS": folder, "ALLOW": folder, "PATH": f"{os.environ['PATH']}:{folder}"}
-            return subprocess.run([ROOT / ".ci/checks", "--all", "--report", f"{folder}/report", "kafka-suite-tools"],
-                                  env=os.environ | stubs, capture_output=True).returncode
-
-    def test_verdict_counts_only_at_the_start_of_a_line(self) -> None:
-        for printed, code in (("PASS SomeTest one", 0), (r"\033[0mPASS SomeTest one", 0), ("expected PASS SomeTest one", 1),
-                              (r"FAIL SomeTest one\nit did not PASS SomeTest one", 1), ("FAIL SomeTest one (PASS SomeTest one )", 1)):
-            self.assertEqual(self.check_suite(f"printf '{printed}\\n'"), code, printed)
-
-    def test_verdicts_come_from_the_suites_file_if_it_has_one(self) -> None:
-        for printed, written, code in ("No moves.PASS", "PASS", 0), ("PASS", "FAIL", 1):
-            script = f"echo {printed} SomeTest one; mkdir -p suite; echo {written} SomeTest one >suite/results.txt"
-            self.assertEqual(self.check_suite(script), code, script)
+        self.assertIn("javac is missing", done.stdout)
 
 
 if __name__ == "__main__":

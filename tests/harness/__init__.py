@@ -8,6 +8,8 @@
     namespaces    a network, mounts and processes of its own for a program; `network` joins and cuts its nodes
     deploy        machines with systemd, and container images
     waiting       waits for a condition
+    wire          single Kafka requests in any version, encoded by the schemas in Apache Kafka's jar
+    results       the result lines and the exit status of a program that runs many tests
 
 The other modules are object stores, clients and settings that several folders use.
 
