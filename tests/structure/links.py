@@ -25,7 +25,7 @@ COMMENT = re.compile(r'(?:^|\s)(?://|#) [^\n]*|^ *""".*?"""', re.MULTILINE | re.
 PLACEHOLDER = re.compile(r"(?:^|/)[A-Z]{3,}\b")
 # Files that programs write, those of other projects, and names that only look like files.
 ELSEWHERE = {"api_versions_table.cc", "names.cc", "messages/all.h", "records/control.h", "testing/visit_fields.h",
-             "config/platform.authorities", "config/server.properties", "sysexits.h", "docker/runtime", "folder/file.h"}
+             "config/platform.authorities", "config/server.properties", "sysexits.h", "docker/runtime", "folder/file.h", "config.h"}
 
 
 def prose(page: pathlib.Path) -> str:
