@@ -55,6 +55,16 @@ TEST_F(DescribeConfigs, Topic_ListsEverySettingWithTypeAndDoc) {
   }
 }
 
+TEST_F(DescribeConfigs, GroupConfigWithoutBrokerConfig_HasItsDefaultAsSynonym) {
+  ASSERT_TRUE(replay_.apply(config_record(ResourceType::kGroup, "g", "share.auto.offset.reset", "earliest")));
+  const auto config = row(32, "g", "share.auto.offset.reset");
+  EXPECT_EQ(config.value, "earliest");
+  ASSERT_EQ(config.synonyms.size(), 2u);
+  EXPECT_EQ(config.synonyms[1].name, "share.auto.offset.reset");
+  EXPECT_EQ(config.synonyms[1].value, "latest");
+  EXPECT_EQ(config.synonyms[1].source, 5);
+}
+
 TEST_F(DescribeConfigs, TopicValue_ComesFirstAmongItsSynonyms) {
   ASSERT_TRUE(replay_.apply(config_record(ResourceType::kTopic, "t", "max.message.bytes", "1")));
   ASSERT_TRUE(replay_.apply(config_record(ResourceType::kBroker, "1", "message.max.bytes", "2")));

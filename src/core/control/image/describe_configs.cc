@@ -132,7 +132,11 @@ class Describer {
       if (!wanted(name) || (own == nullptr && !shown(setting))) return;
       const std::string broker_name = fmt::format("group.{}", name);
       std::vector<ConfigSynonym> synonyms;
-      if (config::find_setting(broker_name)) synonyms = view_.synonyms({broker_name}, broker_name);
+      if (config::find_setting(broker_name)) {
+        synonyms = view_.synonyms({broker_name}, broker_name);
+      } else if (setting.default_value) {
+        synonyms.push_back({std::string(name), std::string(*setting.default_value), ConfigSource::kDefault});
+      }
       if (own != nullptr) synonyms.insert(synonyms.begin(), {std::string(name), *own, ConfigSource::kGroup});
       std::erase_if(*rows, [&](const auto& row) { return row.name == name; });
       std::optional<std::string> value(setting.default_value);
