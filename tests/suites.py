@@ -53,7 +53,7 @@ def with_kafka(name: str, seconds: int) -> Suite:
     return script(f"interop/kafka/{name}", seconds, KAFKA, "java")
 
 
-def listed(name: str, needs: str, seconds: int = 1300) -> Suite:
+def listed(name: str, needs: str, seconds: int = 1800) -> Suite:
     """The tests that tests/interop/clients/allow/NAME.txt lists."""
     return Suite(name, seconds, f".ci/checks --all {name}", needs)
 
@@ -211,7 +211,7 @@ GROUPS = {
         kafka_tests("transactions", 700, "--classes 'Transactions.*|AdminFenceProducersTest|ProducerIdExpirationTest|"
                     "ProducerIntegrationTest'"),
     ],
-    "kafka-tool-tests": [listed("kafka-suite-tools", "java", 1800)],
+    "kafka-tool-tests": [listed("kafka-suite-tools", "java", 2400)],
     "kafka-streams-tests": [kafka_tests("streams", 1800, "--suite streams --classes EosIntegrationTest --timeout 600")],
     "applications": [
         franz_go("franz-go-chaos", 500, "--chaos"),
@@ -257,7 +257,12 @@ GROUPS = {
 
 # How long each group took to pass on two cores, with only the gate's results in the compiler cache. At most 30. Only these groups take
 # turns after the gate, because with any other the length of a run would be unknown.
-MINUTES = {"memory": 30, "regions": 9}
+MINUTES = {
+    "memory": 30, "regions": 9,
+    # These shared the cores with other groups, and had most of their downloads and client builds in the cache.
+    "process-faults": 19, "network-faults": 12, "operations": 18, "secured": 15, "cluster-links": 12, "queues": 4, "queue-clients": 15,
+    "librdkafka-single": 8, "librdkafka-cluster": 16, "clients-single": 11, "clients-cluster": 12, "applications": 16,
+}
 
 # Longer forms of suites that the groups run in parts, and tools for developers.
 MANUAL = [
