@@ -95,7 +95,7 @@ class Repository(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(ROOT / ".ci", self.folder / ".ci", symlinks=True)
         (self.folder / ".ci/install").write_text('#!/bin/sh\n[ "$1" != moon ]')
-        (self.folder / "tests/system/recovery").mkdir(parents=True)
+        shutil.copytree(ROOT / "tests/system/recovery", self.folder / "tests/system/recovery", symlinks=True)
         for name in "suites.py", "run", "conftest.py", "test_suites.py", "pytest.ini":
             shutil.copy(ROOT / "tests" / name, self.folder / "tests")
         self.run_there("git", "init", "--initial-branch", "main")
@@ -176,14 +176,14 @@ class Verdicts(Repository):
 
 
 class ClientSuites(unittest.TestCase):
-    def check_suite(self, script: str) -> subprocess.CompletedProcess[str]:
+    def check_suite(self, script: str, choice: str = "--all") -> subprocess.CompletedProcess[str]:
         """Runs .ci/checks on a suite that consists of this script, and must pass `SomeTest one`."""
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         (folder / "allow").mkdir()
         (folder / "allow/kafka-suite-tools.txt").write_text("SomeTest one")
         (folder / "kafka-suite").write_text(f"#!/bin/sh\n{script}")
         (folder / "kafka-suite").chmod(0o755)
-        return subprocess.run([ROOT / ".ci/checks", "--all", "--report", "report", "kafka-suite-tools"], cwd=folder,
+        return subprocess.run([ROOT / ".ci/checks", choice, "--report", "report", "kafka-suite-tools"], cwd=folder,
                               env=os.environ | {"CLIENT_SUITES": str(folder)}, capture_output=True, text=True)
 
     def test_only_a_pass_of_the_listed_test_counts(self) -> None:
@@ -191,6 +191,14 @@ class ClientSuites(unittest.TestCase):
         for printed in ("", "PASS SomeTest two", "SKIP SomeTest one", "expected PASS SomeTest one", "FAIL SomeTest one (PASS SomeTest one)",
                         r"FAIL SomeTest one a\nPASS SomeTest one b"):
             self.assertEqual(self.check_suite(f"printf '{printed}\\n'").returncode, 1, printed)
+
+    def test_chosen_group_that_is_not_listed_must_pass_too(self) -> None:
+        for state, code in ("PASS", 0), ("FAIL", 1), ("SKIP", 1):
+            self.assertEqual(self.check_suite(f"echo {state} OtherTest one", "--groups=OtherTest").returncode, code, state)
+
+    def test_empty_choice_fails(self) -> None:
+        for choice in "--groups=", "--part=1/2":
+            self.assertEqual(self.check_suite("echo PASS SomeTest one", choice).returncode, 1, choice)
 
     def test_second_attempt_is_named(self) -> None:
         done = self.check_suite("if mkdir tried; then echo FAIL SomeTest one; else echo PASS SomeTest one; fi")

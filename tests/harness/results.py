@@ -23,5 +23,7 @@ def report(results: Iterable[Result]) -> int:
     for result in results:
         counts[result.state] += 1
         print(result, flush=True)
+    if not any(counts.values()):
+        print("no test matches")
     print(f"{counts['PASS']} passed, {counts['FAIL']} failed, {counts['SKIP']} skipped")
     return 1 if counts["FAIL"] or not counts["PASS"] else 0
