@@ -174,7 +174,9 @@ GROUPS = {
         script("interop/clients/client-compatibility", 300, KAFKA, "java"),
         with_kafka("adoption", 600),
         with_kafka("compare-configs", 300),
-        script("interop/kafka/compaction", 600, f'--jars "$({KAFKA} jars)" --kafka {KAFKA}', "java"),
+    ],
+    "kafka-semantics": [
+        script("interop/kafka/compaction", 1200, f'--jars "$({KAFKA} jars)" --kafka {KAFKA}', "java"),
         with_kafka("transactions", 700),
         Suite("differential-restarts", 500, "tests/interop/kafka/differential --first 61 --seeds 200 --restart KILL", "java"),
     ],
@@ -262,6 +264,7 @@ MINUTES = {
     # These shared the cores with other groups, and had most of their downloads and client builds in the cache.
     "process-faults": 19, "network-faults": 12, "operations": 18, "secured": 15, "cluster-links": 12, "queues": 4, "queue-clients": 15,
     "librdkafka-single": 8, "librdkafka-cluster": 16, "clients-single": 11, "clients-cluster": 12, "applications": 16,
+    "failures": 18, "object-stores": 27, "kafka-data": 11, "kafka-client-tests": 14, "kafka-tool-tests": 29, "kafka-streams-tests": 11,
 }
 
 # Longer forms of suites that the groups run in parts, and tools for developers.
