@@ -97,6 +97,7 @@ test: tools    ## unit tests, and the simulators with fixed seeds
 
 lint: build    ## structure, format, the console, new scripts, and clang-tidy for the files that differ from origin/main
 	@.ci/lint
+	@.ci/install tidy
 	@.ci/tidy --since $$(git merge-base HEAD origin/main 2>/dev/null || echo HEAD)
 
 format:    ## lay out all sources
