@@ -52,7 +52,7 @@ class RadixTree {
 
   // Calls `change(value)` with a copy of the key's value, or with an empty one, and stores the result.
   template <typename Change>
-  void update(std::string_view key, Change change) {
+  void update(std::string_view key, const Change& change) {
     const Value* found = find(key);
     Value value = found != nullptr ? *found : Value{};
     change(value);

@@ -17,7 +17,7 @@ auto ask_shard(Shard& shard, Ask ask) {
 
 // Runs `ask` on each shard. Then `done` gets a vector of the results, on the control thread. Any thread.
 template <typename Ask, typename Done>
-void ask_shards(Node& node, Ask ask, Done done) {
+void ask_shards(Node& node, const Ask& ask, Done done) {
   struct Round {
     std::vector<std::invoke_result_t<Ask, Shard&>> answers;  // each shard sets its own
     SharedCountdown left;

@@ -66,7 +66,7 @@ Result<std::string> recover_jks_key(std::string_view der, const Password& passwo
   std::string mask(data.substr(0, kJksDigestSize));
   std::string key(data.substr(kJksDigestSize, data.size() - 2 * kJksDigestSize));
   for (size_t i = 0; i < key.size(); ++i) {
-    if (i % kJksDigestSize == 0) mask = crypto::sha1(secret + mask);
+    if (i % kJksDigestSize == 0) mask = crypto::sha1(mask.insert(0, secret));
     key[i] = static_cast<char>(key[i] ^ mask[i % kJksDigestSize]);
   }
   if (!data.ends_with(crypto::sha1(secret + key))) return password.refused_by("its key");

@@ -35,7 +35,7 @@ struct SampleSum {
 };
 
 // Returns how many sums at this end lack a broker, or 0 if they are more than `most`.
-size_t ragged_sums(auto begin, auto end, size_t brokers, size_t most) {
+size_t ragged_sums(const auto& begin, const auto& end, size_t brokers, size_t most) {
   const auto whole =
       std::find_if(begin, end, [&](const auto& sum) { return sum.second.brokers.size() == brokers; });
   const auto count = static_cast<size_t>(std::distance(begin, whole));

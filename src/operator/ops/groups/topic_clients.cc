@@ -65,6 +65,7 @@ Result<std::vector<reports::ClientMetric>> ask_client_metrics(
     Session& session, const std::string& topic, const TopicClients& clients,
     const ActivityReports<reports::TopicWriter>& writers) {
   std::vector<reports::SomeClients::Client> named;
+  named.reserve(clients.groups.size() + clients.producers.size());
   for (const TopicConsumer& one : clients.groups)
     named.push_back({"", "", one.group.name.substr(0, kLongestAsked)});
   for (const TopicProducer& one : clients.producers)
