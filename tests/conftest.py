@@ -1,3 +1,4 @@
+import os
 import signal
 
 import pytest
@@ -10,5 +11,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
+    # A suite ends before the optimizing compiler of the JVM pays off. Benchmarks are no suites, and keep the flags of Apache Kafka.
+    os.environ.setdefault("KAFKA_JVM", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1")
     for marker in sorted({marker for suite in SUITES for marker in suite.markers}):
         config.addinivalue_line("markers", f"{marker}: a suite needs this, or its program is below this folder")
