@@ -87,7 +87,7 @@ def recoveries(of_security: bool) -> Iterator[Suite]:
 
 PLATFORM = "build/python/bin/python tests/system/platform/run"
 LIBRDKAFKA, MATRIX = "c-clients java", "c-clients go rust java pypi"  # what these suites need
-OTHER_RELEASES = "'default-values corrected-install interrupted-install link services'"  # steps of tests/deploy/kubernetes/run
+OTHER_RELEASES = "default-values corrected-install interrupted-install link services"  # steps of tests/deploy/kubernetes/run
 
 # Every run of CI, in this order.
 GATE = [
@@ -109,7 +109,8 @@ GROUPS = {
     "threads": [Suite("races", 2700, ".ci/races", "llvm")],
     "memory": [Suite("seeds", 2400, ".ci/seeds", "llvm")],
     "static-analysis": [
-        Suite("tidy", 1800, ".ci/tidy", "lint"),
+        Suite("tidy-product", 1500, ".ci/tidy src cmake", "tidy"),
+        Suite("tidy-tests", 1800, ".ci/tidy tests", "tidy"),
         Suite("workflow", 60, "build/stores/bin/actionlint .github/workflows/*.yaml", "lint actionlint"),
     ],
     "sanitized-broker": [Suite("sanitizers-broker", 1800, ".ci/sanitizers --part 0", "llvm")],
@@ -191,7 +192,6 @@ GROUPS = {
         Suite("mixed-ours-secure", 700, f"tests/interop/kafka/mixed {KAFKA} --secure --seconds 30 --controllers ours", "java"),
     ],
     "kafka-controllers": [
-        with_kafka("joining", 700),
         with_kafka("kafka-brokers", 700),
         with_kafka("mixed-controllers", 700),
         with_kafka("replace-controllers", 700),

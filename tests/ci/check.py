@@ -16,7 +16,7 @@ BY_NAME = {suite.name: suite for suite in SUITES}
 # Programs that are no tests, or that a test runs; and where they are used.
 USED_BY = {"check_dump": "tests/interop/kafka/compaction", "dump_log.sh": "tests/interop/kafka/kafka-directories",
            "flights": "examples/flights_demo.py", "logs-alike": "tests/interop/kafka/kafka-brokers",
-           "rolling-upgrade": "tests/system/brokers/upgrade", "start-too-new": "tests/interop/kafka/joining",
+           "rolling-upgrade": "tests/system/brokers/upgrade", "start-too-new": "tests/interop/kafka/mixed.d/join.sh",
            "librdkafka": ".ci/checks", "matrix": ".ci/checks", "kafka-tools": ".ci/checks",
            "one-broker": "Makefile", "three-brokers": "Makefile"}
 

@@ -134,10 +134,6 @@ tributary_precompiled(serve_log)
 add_executable(clean_log ${CMAKE_SOURCE_DIR}/tests/interop/kafka/clean_log.cc)
 target_link_libraries(clean_log PRIVATE tributary_storage)
 tributary_precompiled(clean_log)
-add_executable(join_cluster ${CMAKE_SOURCE_DIR}/tests/interop/kafka/join_cluster.cc)
-target_link_libraries(join_cluster PRIVATE tributary_broker)
-target_include_directories(join_cluster PRIVATE ${CMAKE_SOURCE_DIR}/src ${CMAKE_SOURCE_DIR}/src/broker)
-tributary_precompiled(join_cluster)
 
 # ThreadSanitizer and libFuzzer bring their own versions of the C library's functions.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND NOT TRIBUTARY_SANITIZE STREQUAL "thread" AND NOT TRIBUTARY_FUZZ)
