@@ -1,7 +1,9 @@
 """Drives clusters by the verbs of tests/interop/cluster, whatever program has them, and compares their logs."""
+import argparse
 import os
 import pathlib
 import random
+import shutil
 import subprocess
 from collections.abc import Callable, Iterator, Sequence
 from typing import Self
@@ -9,10 +11,20 @@ from typing import Self
 from harness import BIN, ROOT
 from harness.waiting import PATIENCE, until
 
-__all__ = ["BIN", "KAFKA", "OURS", "PATIENCE", "ROOT", "Cluster", "batches", "expect_mirror", "until"]
+__all__ = ["BIN", "KAFKA", "OURS", "PATIENCE", "ROOT", "Cluster", "add_cluster_option", "batches", "expect_mirror", "until"]
 OURS, KAFKA = ROOT / "tests/interop/cluster", ROOT / "tests/interop/apache-kafka"
 HEADER = 61  # of a batch: its offset, its size from there on, the leader's epoch, ...
 CONTROL = 0x20  # in its attributes
+
+
+def add_cluster_option(parser: argparse.ArgumentParser) -> None:
+    def executable(name: str) -> pathlib.Path:
+        if found := shutil.which(name):
+            return pathlib.Path(found).absolute()
+        raise argparse.ArgumentTypeError(f"{name} is not an executable file")
+
+    parser.add_argument("--cluster", type=executable, default=OURS, metavar="PROGRAM",
+                        help="the program that starts the brokers: tests/interop/cluster (the default) or tests/interop/apache-kafka")
 
 
 class Cluster:
