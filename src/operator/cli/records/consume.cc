@@ -281,8 +281,21 @@ Status read_partitions(Session& session, const ConsumeOptions& options, const Of
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
   TRIBUTARY_ASSIGN(const auto consumer, open_partitions(std::move(config), *wakeup, reading.from));
   Printing(session, *consumer, *wakeup, &reading.plan, reading.watch, selection, options).run();
-  consumer->close();
   return {};
+}
+
+void leave_group(Session& session, Consumer& consumer) {
+  using namespace std::chrono_literals;
+  const auto deadline = session.cluster().deadline();
+  const int signals = Interrupt::count();
+  if (consumer.close(1s)) return;
+  session.report.note("waiting for the group coordinator to commit the offsets; press Ctrl-C to give up");
+  while (Interrupt::count() == signals && std::chrono::steady_clock::now() < deadline) {
+    if (consumer.close(100ms)) return;
+  }
+  session.report.failure("consume",
+                         "the group coordinator has not confirmed the last offset commit, so the "
+                         "group may read some records again");
 }
 
 Status read_as_member(Session& session, const ConsumeOptions& options, const Metadata& topics,
@@ -295,7 +308,7 @@ Status read_as_member(Session& session, const ConsumeOptions& options, const Met
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
   TRIBUTARY_ASSIGN(const auto consumer, open_group(std::move(config), *wakeup, names));
   Printing(session, *consumer, *wakeup, nullptr, watch, selection, options).run();
-  consumer->close();
+  leave_group(session, *consumer);
   return {};
 }
 

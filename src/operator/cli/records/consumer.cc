@@ -11,7 +11,9 @@ class PartitionConsumer final : public Consumer {
         events_(rd_kafka_queue_get_main(handle_.get())) {}
   PartitionConsumer(const PartitionConsumer&) = delete;
   PartitionConsumer& operator=(const PartitionConsumer&) = delete;
-  ~PartitionConsumer() override { stop(); }
+  ~PartitionConsumer() override {
+    for (const PartitionId& id : started_) rd_kafka_consume_stop(topics_.at(id.first).get(), id.second);
+  }
 
   Status start(const Positions& from, Wakeup& wakeup) {
     rd_kafka_queue_io_event_enable(queue_.get(), wakeup.write_end(), "r", 1);
@@ -33,15 +35,9 @@ class PartitionConsumer final : public Consumer {
   }
   Status status() override { return refusal_of(handle_); }
   void done_with(const Positions&) override {}
-  void close() override { stop(); }
+  bool close(std::chrono::milliseconds) override { return true; }
 
  private:
-  void stop() {
-    for (const PartitionId& id : std::exchange(started_, {})) {
-      rd_kafka_consume_stop(topics_.at(id.first).get(), id.second);
-    }
-  }
-
   KafkaHandle handle_;
   KafkaQueue queue_, events_;
   std::map<std::string, KafkaTopic> topics_;
@@ -77,13 +73,25 @@ class GroupConsumer final : public Consumer {
     rd_kafka_offsets_store(handle_.get(), list);  // leaves out partitions that another member has by now
     rd_kafka_topic_partition_list_destroy(list);
   }
-  void close() override {
-    if (status()) rd_kafka_consumer_close(handle_.get());
+  bool close(std::chrono::milliseconds timeout) override {
+    if (!status()) return true;
+    if (!closing_) {
+      closing_.reset(rd_kafka_queue_new(handle_.get()));
+      // It fails after a fatal error, which poll() has returned.
+      if (KafkaError(rd_kafka_consumer_close_queue(handle_.get(), closing_.get()))) return true;
+    }
+    constexpr int kPollMs = 5;
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    while (rd_kafka_consumer_closed(handle_.get()) == 0) {
+      if (std::chrono::steady_clock::now() >= deadline) return false;
+      const KafkaMessage unread(rd_kafka_consume_queue(closing_.get(), kPollMs));
+    }
+    return true;
   }
 
  private:
   KafkaHandle handle_;
-  KafkaQueue queue_;
+  KafkaQueue queue_, closing_;
 };
 
 }  // namespace

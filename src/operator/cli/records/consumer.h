@@ -1,5 +1,6 @@
 // Reads records through librdkafka, from given offsets or as a member of a group. Only one thread may use it.
 #pragma once
+#include <chrono>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,8 +22,9 @@ class Consumer {
   virtual Status status() = 0;
   // Marks all records before these positions as read.
   virtual void done_with(const Positions& next) = 0;
-  // Commits the offsets of records that are marked as read, and leaves the group.
-  virtual void close() = 0;
+  // Commits the offsets of records that are marked as read, and leaves the group. Returns false if that has
+  // not ended within the timeout. Another call then continues to wait.
+  virtual bool close(std::chrono::milliseconds timeout) = 0;
 };
 
 // Reads without a group: nothing is committed, no coordinator is asked.
