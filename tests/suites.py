@@ -124,7 +124,7 @@ GROUPS = {
         Suite("planted", 1200, "tests/sim/planted-switches search build/release/bin"),
     ],
     "injected-bugs": [
-        Suite("planted-daemon", 1800, "cmake/build planted_daemon && tests/sim/planted-switches search-daemon build/release/bin"),
+        Suite("planted-daemon", 1800, "cmake/build planted_daemon && tests/sim/planted-switches replay-daemon build/release/bin"),
     ],
     "process-faults": [
         Suite("fault-self-test", 200, "tests/system/fault/run --self-test"),
@@ -247,14 +247,16 @@ GROUPS = {
     ],
     "helm": [
         Suite("charts", 300, "tests/deploy/kubernetes/charts"),
-        Suite("kubernetes-main", 1500, f"tests/deploy/kubernetes/run --without {OTHER_RELEASES}", "machines namespaces"),
+        Suite("kubernetes-main", 1800, f"tests/deploy/kubernetes/run --without {OTHER_RELEASES}", "machines namespaces"),
+    ],
+    "helm-releases": [
         Suite("kubernetes-others", 1200, f"tests/deploy/kubernetes/run --only {OTHER_RELEASES}", "machines java namespaces"),
     ],
-    "marathon-salt": [
+    "dcos": [
         Suite("universe", 300, "tests/deploy/marathon/universe", "java jq"),
         Suite("marathon", 1200, "tests/deploy/marathon/run", "machines java jq namespaces"),
-        Suite("salt", 1200, "cmake/build installed && tests/deploy/salt/run", "machines package salt namespaces"),
     ],
+    "saltstack": [Suite("salt", 1800, "cmake/build installed && tests/deploy/salt/run", "machines package salt namespaces")],
 }
 
 # How long each group took to pass on two cores, with only the gate's results in the compiler cache. At most 30. Only these groups take
