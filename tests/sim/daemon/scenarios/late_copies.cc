@@ -105,6 +105,8 @@ void offsets_of_groups(Site& site) {
   site.produce("orders", Range{0, 10});
   site.tool("group seek kept -t orders --to-offset 1");
   site.place(offsets, {3, 1, 2});
+  // Without a record of this leader epoch that stays, the epochs alone would show that the view is outdated.
+  site.tool("group seek other -t orders --to-offset 1");
   site.tool("group seek deleted -t orders --to-offset 2");
   EXPECT(has(site.tool("group list"), "deleted"));  // now the view has it
   Teller teller(site, "teller");

@@ -87,6 +87,7 @@ void source_shows_less_than_it_has(Site& site) {
   site.start({1, 2, kTarget});
   EVENTUALLY(site.via(1).partition("orders").leader > 0);
   os::sleep(20 * kSecond);
+  EXPECT(copy_of_orders(site).at("state") != "failed");
   site.form({3});
   site.produce("orders", Range{100, 200});
   site.via(kTarget).expect_records("orders", Range{0, 200});
