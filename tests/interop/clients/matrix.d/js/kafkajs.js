@@ -9,6 +9,11 @@ const TOPIC_RESOURCE = { type: ConfigResourceTypes.TOPIC, name: TOPIC };
 const kafka = new Kafka({ brokers: BROKERS, logLevel: logLevel.ERROR });
 const admin = kafka.admin();
 
+async function topicConfig(name) {
+  const { resources } = await admin.describeConfigs({ resources: [TOPIC_RESOURCE] });
+  return resources[0].configEntries.find((entry) => entry.configName === name).configValue;
+}
+
 async function subscriber(topic, settings) {
   const consumer = kafka.consumer(settings);
   await consumer.connect();
@@ -64,12 +69,12 @@ run({
     return subscriber(TRANSACTION_TOPIC, { groupId: `${GROUP}-${isolationLevel}`, readUncommitted: isolationLevel === 'read_uncommitted' });
   },
 
-  async retention() {
-    const { resources } = await admin.describeConfigs({ resources: [TOPIC_RESOURCE] });
-    return resources[0].configEntries.find((entry) => entry.configName === 'retention.ms').configValue;
+  retention() {
+    return topicConfig('retention.ms');
   },
 
   async setRetention(value) {
-    await admin.alterConfigs({ resources: [{ ...TOPIC_RESOURCE, configEntries: [{ name: 'retention.ms', value }] }] });
+    const kept = { name: 'remote.storage.enable', value: await topicConfig('remote.storage.enable') };
+    await admin.alterConfigs({ resources: [{ ...TOPIC_RESOURCE, configEntries: [{ name: 'retention.ms', value }, kept] }] });
   },
 });

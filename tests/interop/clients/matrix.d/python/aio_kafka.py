@@ -131,15 +131,19 @@ class Library(scenario.Library):
                     values.extend(record.value for record in await poll(consumer))
         return values
 
-    @blocking
-    async def retention(self) -> str:
+    async def topic_config(self, wanted: str) -> str:
         [response] = await self.admin.describe_configs([ConfigResource(ConfigResourceType.TOPIC, TOPIC)])
         *_, entries = response.resources[0]
-        return next(value for name, value, *_ in entries if name == "retention.ms")
+        return next(value for name, value, *_ in entries if name == wanted)
+
+    @blocking
+    async def retention(self) -> str:
+        return await self.topic_config("retention.ms")
 
     @blocking
     async def set_retention(self, value: str) -> None:
-        await self.admin.alter_configs([ConfigResource(ConfigResourceType.TOPIC, TOPIC, configs={"retention.ms": value})])
+        configs = {"retention.ms": value, "remote.storage.enable": await self.topic_config("remote.storage.enable")}
+        await self.admin.alter_configs([ConfigResource(ConfigResourceType.TOPIC, TOPIC, configs=configs)])
 
     @blocking
     async def delete_topics(self, topics: list[str]) -> None:

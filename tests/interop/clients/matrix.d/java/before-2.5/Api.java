@@ -11,7 +11,8 @@ import org.apache.kafka.common.config.ConfigResource;
 /** The calls that differ between versions of kafka-clients, for 2.1 to 2.4. */
 final class Api {
   static void alter(AdminClient admin, ConfigResource resource, String key, String value) throws Exception {
-    admin.alterConfigs(Map.of(resource, new Config(List.of(new ConfigEntry(key, value))))).all().get();
+    ConfigEntry kept = admin.describeConfigs(List.of(resource)).all().get().get(resource).get("remote.storage.enable");
+    admin.alterConfigs(Map.of(resource, new Config(List.of(new ConfigEntry(key, value), kept)))).all().get();
   }
 
   static void sendOffsets(KafkaProducer<?, ?> producer, Map<TopicPartition, OffsetAndMetadata> offsets, String group) {

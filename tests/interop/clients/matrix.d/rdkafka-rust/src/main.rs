@@ -226,19 +226,21 @@ impl Scenario {
         values
     }
 
-    fn retention(&self) -> String {
+    fn topic_config(&self, name: &str) -> String {
         let resources = [ResourceSpecifier::Topic(&self.topic)];
         let results = self.runtime.block_on(self.admin().describe_configs(&resources, &AdminOptions::new())).unwrap();
-        results[0].as_ref().unwrap().get("retention.ms").unwrap().value.clone().unwrap()
+        results[0].as_ref().unwrap().get(name).unwrap().value.clone().unwrap()
     }
 
     fn config(&self) {
-        assert_eq!(ONE_DAY, self.retention(), "retention.ms as created");
-        let change = AlterConfig::new(ResourceSpecifier::Topic(&self.topic)).set("retention.ms", TWO_DAYS);
+        assert_eq!(ONE_DAY, self.topic_config("retention.ms"), "retention.ms as created");
+        let kept = self.topic_config("remote.storage.enable");
+        let topic = ResourceSpecifier::Topic(&self.topic);
+        let change = AlterConfig::new(topic).set("retention.ms", TWO_DAYS).set("remote.storage.enable", &kept);
         for result in self.runtime.block_on(self.admin().alter_configs(&[change], &AdminOptions::new())).unwrap() {
             result.unwrap();
         }
-        until("retention.ms is altered", || self.retention() == TWO_DAYS);
+        until("retention.ms is altered", || self.topic_config("retention.ms") == TWO_DAYS);
     }
 
     fn delete_topic(&self) {
