@@ -288,12 +288,12 @@ export const tests = {
 
   async "sends all of a record again whose start it shows"(given) {
     const value = "long ".repeat(20_000);
-    const page = await openRecord(given, "long", value);
+    const page = await openRecord(given, "resent-long", value);
     await press(page, "Send again");
     await press(page, "Preview");
     await shows(region(page, "Dry run"), /no equal command: it would have more than/i);
     await apply(page, "Send record");
-    assert.deepEqual(await given.cluster.values("long"), [value, value]);
+    assert.deepEqual(await given.cluster.values("resent-long"), [value, value]);
   },
 
   async "offers to copy an equal command that is too long to show"(given) {
