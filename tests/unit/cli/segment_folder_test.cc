@@ -14,10 +14,11 @@ using storage::test::make_batch;
 using storage::test::make_marker;
 
 class SegmentFolderTest : public ::testing::Test {
- protected:
+ public:
   SegmentFolderTest() { std::filesystem::create_directories(folder_); }
   ~SegmentFolderTest() override { std::filesystem::remove_all(folder_); }
 
+ protected:
   void write(const std::string& name, const std::vector<std::vector<uint8_t>>& batches) {
     std::ofstream file(folder_ / name, std::ios::binary);
     for (const auto& batch : batches) file << as_text(batch);

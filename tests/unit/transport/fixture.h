@@ -113,13 +113,14 @@ struct Link {
 };
 
 class TlsFixture : public ::testing::Test {
- protected:
+ public:
   TlsFixture() {
     std::string pattern = (std::filesystem::temp_directory_path() / "tls-XXXXXX").string();
     directory_ = ::mkdtemp(pattern.data());
   }
   ~TlsFixture() override { std::filesystem::remove_all(directory_); }
 
+ protected:
   std::string write(const std::string& name, std::string_view bytes) const {
     std::ofstream(directory_ / name, std::ios::binary) << bytes;
     return directory_ / name;
