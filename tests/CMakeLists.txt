@@ -11,6 +11,10 @@ function(tributary_test name program)
   add_dependencies(tested ${program})
 endfunction()
 
+set(shards 8)
+if(TRIBUTARY_SANITIZE) # each process needs more CPU and memory
+  set(shards 3)
+endif()
 file(GLOB rooms RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/unit CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/*)
 foreach(room ${rooms})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS unit/${room}/*.cc)
@@ -33,8 +37,8 @@ foreach(room ${rooms})
   endif()
   tributary_optimized_first(${room}_tests)
   add_dependencies(tested ${room}_tests)
-  if(room STREQUAL "broker" AND NOT TRIBUTARY_SANITIZE) # these often wait
-    add_test(NAME ${room} COMMAND ${CMAKE_SOURCE_DIR}/.ci/shards 8 $<TARGET_FILE:${room}_tests>)
+  if(room STREQUAL "broker") # these often wait
+    add_test(NAME ${room} COMMAND ${CMAKE_SOURCE_DIR}/.ci/shards ${shards} $<TARGET_FILE:${room}_tests>)
     set_tests_properties(${room} PROPERTIES RUN_SERIAL ON)
   else()
     add_test(NAME ${room} COMMAND ${room}_tests)
