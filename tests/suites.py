@@ -262,11 +262,15 @@ GROUPS = {
 # How long each group took to pass on two cores, with only the gate's results in the compiler cache. At most 30. Only these groups take
 # turns after the gate, because with any other the length of a run would be unknown.
 MINUTES = {
-    "memory": 30, "regions": 9,
+    "regions": 9,
+    # These are half of the CPU time.
+    "memory": 30, "static-analysis": 23,
     # These shared the cores with other groups, and had most of their downloads and client builds in the cache.
     "process-faults": 19, "network-faults": 12, "operations": 18, "secured": 15, "cluster-links": 12, "queues": 4, "queue-clients": 15,
     "librdkafka-single": 8, "librdkafka-cluster": 16, "clients-single": 11, "clients-cluster": 12, "applications": 16,
     "failures": 18, "object-stores": 27, "kafka-data": 11, "kafka-client-tests": 14, "kafka-tool-tests": 29, "kafka-streams-tests": 11,
+    "kafka-semantics": 16, "kafka-mixed": 23, "kafka-mixed-secure": 24, "kafka-controllers": 9, "tiered-clients": 11, "observability": 13,
+    "helm": 24, "helm-releases": 14, "dcos": 14, "saltstack": 19, "simulators": 7, "injected-bugs": 10,
 }
 
 # Longer forms of suites that the groups run in parts, and tools for developers.
