@@ -67,11 +67,12 @@ class Printing {
   void run() {
     out_.make_stream();
     while (!finished()) {
-      if (const KafkaMessage message = consumer_.poll()) {
-        take(*message);
-      } else if (const Status status = consumer_.status(); !status) {
+      const KafkaMessage message = consumer_.poll();
+      if (const Status status = consumer_.status(); !status) {
         report_.failure("consume", status.error().message);
         failed_ = true;
+      } else if (message) {
+        take(*message);
       } else {
         flush();
         // A member of a group must poll regularly.
@@ -288,14 +289,16 @@ void leave_group(Session& session, Consumer& consumer) {
   using namespace std::chrono_literals;
   const auto deadline = session.cluster().deadline();
   const int signals = Interrupt::count();
-  if (consumer.close(1s)) return;
-  session.report.note("waiting for the group coordinator to commit the offsets; press Ctrl-C to give up");
-  while (Interrupt::count() == signals && std::chrono::steady_clock::now() < deadline) {
-    if (consumer.close(100ms)) return;
-  }
-  session.report.failure("consume",
-                         "the group coordinator has not confirmed the last offset commit, so the "
-                         "group may read some records again");
+  std::optional<rd_kafka_resp_err_t> commit = consumer.close(1s);
+  if (!commit)
+    session.report.note("waiting for the group coordinator to commit the offsets; press Ctrl-C to give up");
+  while (!commit && Interrupt::count() == signals && std::chrono::steady_clock::now() < deadline)
+    commit = consumer.close(100ms);
+  if (commit == RD_KAFKA_RESP_ERR_NO_ERROR) return;
+  const std::string problem = commit
+                                  ? fmt::format("the last offset commit has failed ({})", describe(*commit))
+                                  : "the group coordinator has not confirmed the last offset commit";
+  session.report.failure("consume", problem + ", so the group may read some records again");
 }
 
 Status read_as_member(Session& session, const ConsumeOptions& options, const Metadata& topics,
@@ -308,7 +311,7 @@ Status read_as_member(Session& session, const ConsumeOptions& options, const Met
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
   TRIBUTARY_ASSIGN(const auto consumer, open_group(std::move(config), *wakeup, names));
   Printing(session, *consumer, *wakeup, nullptr, watch, selection, options).run();
-  leave_group(session, *consumer);
+  if (consumer->status()) leave_group(session, *consumer);  // a refused login is reported already
   return {};
 }
 

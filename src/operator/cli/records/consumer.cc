@@ -1,5 +1,7 @@
 #include "records/consumer.h"
 
+#include <span>
+
 namespace tributary::cli {
 namespace {
 
@@ -35,7 +37,9 @@ class PartitionConsumer final : public Consumer {
   }
   Status status() override { return refusal_of(handle_); }
   void done_with(const Positions&) override {}
-  bool close(std::chrono::milliseconds) override { return true; }
+  std::optional<rd_kafka_resp_err_t> close(std::chrono::milliseconds) override {
+    return RD_KAFKA_RESP_ERR_NO_ERROR;
+  }
 
  private:
   KafkaHandle handle_;
@@ -43,6 +47,20 @@ class PartitionConsumer final : public Consumer {
   std::map<std::string, KafkaTopic> topics_;
   std::vector<PartitionId> started_;
 };
+
+// librdkafka's result of a call is an error only if it has failed for all partitions.
+rd_kafka_resp_err_t first_error(rd_kafka_resp_err_t of_call, const rd_kafka_topic_partition_list_t* list) {
+  if (of_call != RD_KAFKA_RESP_ERR_NO_ERROR || list == nullptr) return of_call;
+  for (const auto& partition : std::span(list->elems, static_cast<size_t>(list->cnt))) {
+    if (partition.err != RD_KAFKA_RESP_ERR_NO_ERROR) return partition.err;
+  }
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+void on_commit(rd_kafka_t*, rd_kafka_resp_err_t error, rd_kafka_topic_partition_list_t* list, void* opaque) {
+  if (error != RD_KAFKA_RESP_ERR__NO_OFFSET)
+    static_cast<KafkaContext*>(opaque)->last_commit = first_error(error, list);
+}
 
 class GroupConsumer final : public Consumer {
  public:
@@ -70,26 +88,30 @@ class GroupConsumer final : public Consumer {
     rd_kafka_topic_partition_list_t* list = rd_kafka_topic_partition_list_new(static_cast<int>(next.size()));
     for (const auto& [id, offset] : next)
       rd_kafka_topic_partition_list_add(list, id.first.c_str(), id.second)->offset = offset;
-    rd_kafka_offsets_store(handle_.get(), list);  // leaves out partitions that another member has by now
+    if (first_error(rd_kafka_offsets_store(handle_.get(), list), list) != RD_KAFKA_RESP_ERR_NO_ERROR)
+      last_commit() = RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST;
     rd_kafka_topic_partition_list_destroy(list);
   }
-  bool close(std::chrono::milliseconds timeout) override {
-    if (!status()) return true;
+  std::optional<rd_kafka_resp_err_t> close(std::chrono::milliseconds timeout) override {
     if (!closing_) {
       closing_.reset(rd_kafka_queue_new(handle_.get()));
-      // It fails after a fatal error, which poll() has returned.
-      if (KafkaError(rd_kafka_consumer_close_queue(handle_.get(), closing_.get()))) return true;
+      const KafkaError error(rd_kafka_consumer_close_queue(handle_.get(), closing_.get()));
+      if (error) return rd_kafka_error_code(error.get());
     }
     constexpr int kPollMs = 5;
     const auto deadline = std::chrono::steady_clock::now() + timeout;
-    while (rd_kafka_consumer_closed(handle_.get()) == 0) {
-      if (std::chrono::steady_clock::now() >= deadline) return false;
-      const KafkaMessage unread(rd_kafka_consume_queue(closing_.get(), kPollMs));
+    while (true) {
+      // The result of the commit may be in the queue still when the consumer is closed.
+      const bool is_closed = rd_kafka_consumer_closed(handle_.get()) != 0;
+      const KafkaMessage unread(rd_kafka_consume_queue(closing_.get(), is_closed ? 0 : kPollMs));
+      if (is_closed && !unread) return last_commit();
+      if (std::chrono::steady_clock::now() >= deadline) return std::nullopt;
     }
-    return true;
   }
 
  private:
+  rd_kafka_resp_err_t& last_commit() { return handle_.get_deleter().context->last_commit; }
+
   KafkaHandle handle_;
   KafkaQueue queue_, closing_;
 };
@@ -105,6 +127,7 @@ Result<std::unique_ptr<Consumer>> open_partitions(KafkaConfig config, Wakeup& wa
 
 Result<std::unique_ptr<Consumer>> open_group(KafkaConfig config, Wakeup& wakeup,
                                              const std::vector<std::string>& topics) {
+  rd_kafka_conf_set_offset_commit_cb(config.conf.get(), on_commit);
   TRIBUTARY_ASSIGN(KafkaHandle handle, make_handle(RD_KAFKA_CONSUMER, std::move(config)));
   auto consumer = std::make_unique<GroupConsumer>(std::move(handle));
   TRIBUTARY_TRY(consumer->subscribe(topics, wakeup));

@@ -2,6 +2,7 @@
 #pragma once
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,9 +23,9 @@ class Consumer {
   virtual Status status() = 0;
   // Marks all records before these positions as read.
   virtual void done_with(const Positions& next) = 0;
-  // Commits the offsets of records that are marked as read, and leaves the group. Returns false if that has
-  // not ended within the timeout. Another call then continues to wait.
-  virtual bool close(std::chrono::milliseconds timeout) = 0;
+  // Commits the offsets of records that are marked as read, leaves the group, and returns the result of the
+  // last commit. Returns nothing if that has not ended within the timeout. Another call continues to wait.
+  virtual std::optional<rd_kafka_resp_err_t> close(std::chrono::milliseconds timeout) = 0;
 };
 
 // Reads without a group: nothing is committed, no coordinator is asked.
