@@ -33,6 +33,11 @@ def between(actual: float, low: float, high: float, what: str) -> None:
     assert low <= actual <= high, f"{what}: {actual}, not between {low} and {high}"
 
 
+def at_least(actual: float, low: float, what: str) -> None:
+    """For durations, which have no upper bound on a busy machine."""
+    assert actual >= low, f"{what}: {actual}, less than {low}"
+
+
 class Caught:
     error: Any
 

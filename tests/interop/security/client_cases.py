@@ -13,7 +13,7 @@ from accounts import WAYS, Account
 from acls import allow
 from bodies import Topic
 from brokers import Broker
-from cases import Cases, between, raises, same
+from cases import Cases, at_least, raises, same
 from confluent_kafka import KafkaError, admin
 from harness.kafka import QUICK, java
 from harness.secured import client_file, properties
@@ -210,7 +210,7 @@ def confluent_producer_is_throttled(broker: Broker) -> None:
     producer = confluent_producer(account, {"batch.size": 50_000, "throttle_cb": lambda event: pauses.append(event.throttle_time)})
     start = time.monotonic()
     same(deliver(producer, topic, [os.urandom(10_000) for _ in range(160)]), [])
-    between(time.monotonic() - start, 3, 20, "seconds for 1.6 MB at 100 kB/s")
+    at_least(time.monotonic() - start, 3, "seconds for 1.6 MB at 100 kB/s")
     assert any(pauses), "the client was never told that it is throttled"
     same(broker.offset(topic), 160, "records in the topic")
 

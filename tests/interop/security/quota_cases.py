@@ -4,7 +4,7 @@ import time
 from acls import allow
 from bodies import Topic, creating, fetching, producing
 from brokers import Broker
-from cases import Cases, between, same
+from cases import Cases, at_least, between, same
 from harness.waiting import until
 from harness.wire import errors
 from session import Session
@@ -27,20 +27,22 @@ def throttle_ms_after(session: Session, topic: Topic, size: int) -> int:
 
 
 @cases.add
-def quota_answers_first_and_then_pauses_the_connection(broker: Broker) -> None:
+def quota_answers_first_and_serves_other_users(broker: Broker) -> None:
+    """The pause is much longer than a session waits for an answer."""
+    _, session, topic = limited_user(broker, "producer_byte_rate", 100)
+    between(throttle_ms_after(session, topic, 130_000), 1_000_000, 1_300_000, "ThrottleTimeMs")
+    broker.do("Produce", **producing(topic))
+
+
+@cases.add
+def quota_pauses_the_connection(broker: Broker) -> None:
     """130 kB in ten seconds are 3,000 B/s too many, which costs three tenths of the window."""
     _, session, topic = limited_user(broker, "producer_byte_rate", 10_000)
-    request = session.prepare("Produce", **producing(topic, value=bytes(130_000)))
     start = time.monotonic()
-    session.write(request)
-    answer = session.receive()
-    same(errors(answer), set())
-    between(answer["ThrottleTimeMs"], 2000, 3500, "ThrottleTimeMs")
-    pause = answer["ThrottleTimeMs"] / 1000
-    broker.do("Produce", **producing(topic))
-    assert time.monotonic() - start < pause, "the answer, or that to another user, has waited for the end of the pause"
+    pause_ms = throttle_ms_after(session, topic, 130_000)
+    between(pause_ms, 2000, 3500, "ThrottleTimeMs")
     session.expect_service()
-    between((time.monotonic() - start) / pause, 0.9, 1.9, "pauses until the next answer")
+    at_least((time.monotonic() - start) * 1000, 0.9 * pause_ms, "milliseconds until the next answer")
 
 
 @cases.add

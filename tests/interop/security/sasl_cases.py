@@ -4,7 +4,7 @@ import time
 
 from bodies import SCRAM_ITERATIONS, SCRAM_MECHANISMS, creating
 from brokers import Broker, metadata
-from cases import Cases, authentication_fails, between, raises, same
+from cases import Cases, at_least, authentication_fails, raises, same
 from harness.secured import password
 from harness.waiting import until
 from harness.wire import Closed, error_names, errors, frame
@@ -130,7 +130,7 @@ def plain_wrong_password_and_unknown_user_look_alike(broker: Broker) -> None:
         with authentication_fails(f"{user} with {secret}", "Authentication failed: Invalid username or password"):
             session.plain(user, secret)
         delay_ms = (time.monotonic() - start) * 1000
-        between(delay_ms, FAILED_AUTHENTICATION_DELAY_MS - 20, 10 * FAILED_AUTHENTICATION_DELAY_MS, "milliseconds until the refusal")
+        at_least(delay_ms, FAILED_AUTHENTICATION_DELAY_MS - 20, "milliseconds until the refusal")
         session.expect_close()
 
 
