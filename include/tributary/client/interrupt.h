@@ -16,6 +16,8 @@ class Interrupt {
   static int count();
   // Returns the last signal that came, or 0.
   static int signal();
+  // The signals that have come so far no longer end waits, so that a verb can send its last requests.
+  static void acknowledge();
 
   // Works like poll(2), but also fails with EINTR once more than `seen` signals have come, even before the
   // call.

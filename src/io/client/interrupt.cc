@@ -11,6 +11,7 @@ namespace {
 constexpr int kMostSignals = 2;  // the next one has its default effect
 
 std::atomic<int> signals_seen = 0;
+std::atomic<int> signals_acknowledged = 0;
 std::atomic<int> last_signal = 0;
 
 void on_signal(int number) {
@@ -33,6 +34,7 @@ void Interrupt::install() {
 
 int Interrupt::count() { return signals_seen; }
 int Interrupt::signal() { return last_signal; }
+void Interrupt::acknowledge() { signals_acknowledged = count(); }
 
 // Signals are held back between the look at the count and the wait, so that none is missed.
 int Interrupt::poll(std::span<pollfd> polls, std::chrono::milliseconds at_most, int seen) {
@@ -43,7 +45,7 @@ int Interrupt::poll(std::span<pollfd> polls, std::chrono::milliseconds at_most, 
   pthread_sigmask(SIG_BLOCK, &held, &before);
   int ready = -1;
   int error = EINTR;
-  if (count() <= seen) {
+  if (count() <= std::max(seen, signals_acknowledged.load())) {
     const auto left = std::max<int64_t>(0, at_most.count());
     const timespec timeout{left / 1000, left % 1000 * 1'000'000};
     ready = ::ppoll(polls.data(), polls.size(), &timeout, &before);

@@ -10,6 +10,7 @@
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/last_records.h"
+#include "tributary/ops/shell_word.h"
 #include "tributary/ops/spans.h"
 
 namespace tributary::cli {
@@ -117,6 +118,7 @@ class Printing {
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
       if (plan_ != nullptr) plan_->reached(id_of(message), message.offset);
       watch_.note_end(id_of(message), message.offset);
+      go_back_to_end(id_of(message), message.offset);
     } else if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
       const bool known = message.rkt != nullptr;
       report_.failure(
@@ -135,6 +137,18 @@ class Printing {
       next_[id] = unflushed_[id] = message.offset + 1;
       if (++taken_ % kRecordsPerFlush == 0) flush();
     }
+  }
+
+  // A group that committed an offset beyond the end would skip the records that are written next.
+  void go_back_to_end(const PartitionId& id, Offset end) {
+    const auto found = next_.find(id);
+    if (found == next_.end() || found->second <= end) return;
+    report_.note(
+        fmt::format("{} partition {} was read up to offset {}, but now ends at {}: it was truncated, or its "
+                    "topic was created again; "
+                    "continuing from there",
+                    id.first, id.second, found->second, end));
+    found->second = unflushed_[id] = end;
   }
 
   void print(const rd_kafka_message_t& message) {
@@ -289,16 +303,41 @@ void leave_group(Session& session, Consumer& consumer) {
   using namespace std::chrono_literals;
   const auto deadline = session.cluster().deadline();
   const int signals = Interrupt::count();
-  std::optional<rd_kafka_resp_err_t> commit = consumer.close(1s);
-  if (!commit)
-    session.report.note("waiting for the group coordinator to commit the offsets; press Ctrl-C to give up");
-  while (!commit && Interrupt::count() == signals && std::chrono::steady_clock::now() < deadline)
-    commit = consumer.close(100ms);
-  if (commit == RD_KAFKA_RESP_ERR_NO_ERROR) return;
-  const std::string problem = commit
-                                  ? fmt::format("the last offset commit has failed ({})", describe(*commit))
-                                  : "the group coordinator has not confirmed the last offset commit";
-  session.report.failure("consume", problem + ", so the group may read some records again");
+  if (consumer.close(1s) || consumer.uncommitted().empty()) return;
+  session.report.note("waiting for the group coordinator to commit the offsets; press Ctrl-C to give up");
+  while (Interrupt::count() == signals && std::chrono::steady_clock::now() < deadline) {
+    if (consumer.close(100ms)) return;
+  }
+}
+
+void report_uncommitted(Report& report, const Consumer& consumer) {
+  for (const auto& [id, one] : consumer.uncommitted()) {
+    const std::string cause =
+        one.error == RD_KAFKA_RESP_ERR_NO_ERROR ? "" : fmt::format(" ({})", describe(one.error));
+    report.failure(
+        fmt::format("{} partition {}", id.first, id.second),
+        fmt::format("the commit of offset {} was not confirmed{}, so the group may read some records again",
+                    one.offset, cause));
+  }
+}
+
+// librdkafka commits by the name of a topic, so the offsets of a deleted topic may end up in its successor.
+void report_recreated(Session& session, const std::vector<std::string>& names, const Metadata& before,
+                      const std::string& group) {
+  constexpr std::chrono::seconds kLongest{2};
+  Interrupt::acknowledge();
+  const auto now = session.cluster().until(std::chrono::steady_clock::now() + kLongest).metadata(names);
+  if (!now) return;
+  for (const TopicInfo& topic : before.topics) {
+    const TopicInfo* current = now->find(topic.name);
+    if (current == nullptr || current->error != wire::ErrorCode::kNone || current->id == topic.id) continue;
+    session.report.failure(
+        topic.name,
+        fmt::format(
+            "the topic was deleted and created again while it was read, so the group may skip records; "
+            "to read it from its start: tributary group seek {} --to start --topics {}",
+            shell_word(group), topic.name));
+  }
 }
 
 Status read_as_member(Session& session, const ConsumeOptions& options, const Metadata& topics,
@@ -311,7 +350,9 @@ Status read_as_member(Session& session, const ConsumeOptions& options, const Met
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
   TRIBUTARY_ASSIGN(const auto consumer, open_group(std::move(config), *wakeup, names));
   Printing(session, *consumer, *wakeup, nullptr, watch, selection, options).run();
-  if (consumer->status()) leave_group(session, *consumer);  // a refused login is reported already
+  leave_group(session, *consumer);
+  report_uncommitted(session.report, *consumer);
+  report_recreated(session, names, topics, options.group);
   return {};
 }
 

@@ -37,9 +37,7 @@ class PartitionConsumer final : public Consumer {
   }
   Status status() override { return refusal_of(handle_); }
   void done_with(const Positions&) override {}
-  std::optional<rd_kafka_resp_err_t> close(std::chrono::milliseconds) override {
-    return RD_KAFKA_RESP_ERR_NO_ERROR;
-  }
+  bool close(std::chrono::milliseconds) override { return true; }
 
  private:
   KafkaHandle handle_;
@@ -48,25 +46,29 @@ class PartitionConsumer final : public Consumer {
   std::vector<PartitionId> started_;
 };
 
-// librdkafka's result of a call is an error only if it has failed for all partitions.
-rd_kafka_resp_err_t first_error(rd_kafka_resp_err_t of_call, const rd_kafka_topic_partition_list_t* list) {
-  if (of_call != RD_KAFKA_RESP_ERR_NO_ERROR || list == nullptr) return of_call;
-  for (const auto& partition : std::span(list->elems, static_cast<size_t>(list->cnt))) {
-    if (partition.err != RD_KAFKA_RESP_ERR_NO_ERROR) return partition.err;
-  }
-  return RD_KAFKA_RESP_ERR_NO_ERROR;
-}
-
-void on_commit(rd_kafka_t*, rd_kafka_resp_err_t error, rd_kafka_topic_partition_list_t* list, void* opaque) {
-  if (error != RD_KAFKA_RESP_ERR__NO_OFFSET)
-    static_cast<KafkaContext*>(opaque)->last_commit = first_error(error, list);
+std::span<const rd_kafka_topic_partition_t> partitions_of(const rd_kafka_topic_partition_list_t& list) {
+  return {list.elems, static_cast<size_t>(list.cnt)};
 }
 
 class GroupConsumer final : public Consumer {
  public:
   explicit GroupConsumer(KafkaHandle handle) : handle_(std::move(handle)) {
+    handle_.get_deleter().context->owner = this;
     rd_kafka_poll_set_consumer(handle_.get());
     queue_.reset(rd_kafka_queue_get_consumer(handle_.get()));
+  }
+
+  static void on_commit(rd_kafka_t*, rd_kafka_resp_err_t error, rd_kafka_topic_partition_list_t* list,
+                        void* context) {
+    if (list == nullptr || error == RD_KAFKA_RESP_ERR__NO_OFFSET) return;
+    auto& uncommitted = static_cast<GroupConsumer*>(static_cast<KafkaContext*>(context)->owner)->uncommitted_;
+    for (const auto& partition : partitions_of(*list)) {
+      const auto found = uncommitted.find({partition.topic, partition.partition});
+      if (found == uncommitted.end()) continue;
+      found->second.error = partition.err != RD_KAFKA_RESP_ERR_NO_ERROR ? partition.err : error;
+      if (found->second.error == RD_KAFKA_RESP_ERR_NO_ERROR && found->second.offset == partition.offset)
+        uncommitted.erase(found);
+    }
   }
 
   Status subscribe(const std::vector<std::string>& topics, Wakeup& wakeup) {
@@ -88,15 +90,20 @@ class GroupConsumer final : public Consumer {
     rd_kafka_topic_partition_list_t* list = rd_kafka_topic_partition_list_new(static_cast<int>(next.size()));
     for (const auto& [id, offset] : next)
       rd_kafka_topic_partition_list_add(list, id.first.c_str(), id.second)->offset = offset;
-    if (first_error(rd_kafka_offsets_store(handle_.get(), list), list) != RD_KAFKA_RESP_ERR_NO_ERROR)
-      last_commit() = RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST;
+    rd_kafka_offsets_store(handle_.get(), list);  // fails for partitions that this member has lost
+    for (const auto& partition : partitions_of(*list)) {
+      UncommittedOffset& uncommitted = uncommitted_[{partition.topic, partition.partition}];
+      uncommitted.offset = partition.offset;
+      if (partition.err != RD_KAFKA_RESP_ERR_NO_ERROR) uncommitted.error = RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST;
+    }
     rd_kafka_topic_partition_list_destroy(list);
   }
-  std::optional<rd_kafka_resp_err_t> close(std::chrono::milliseconds timeout) override {
+  bool close(std::chrono::milliseconds timeout) override {
+    if (!status()) return true;
     if (!closing_) {
       closing_.reset(rd_kafka_queue_new(handle_.get()));
-      const KafkaError error(rd_kafka_consumer_close_queue(handle_.get(), closing_.get()));
-      if (error) return rd_kafka_error_code(error.get());
+      // It fails after a fatal error, which poll() has returned.
+      if (KafkaError(rd_kafka_consumer_close_queue(handle_.get(), closing_.get()))) return true;
     }
     constexpr int kPollMs = 5;
     const auto deadline = std::chrono::steady_clock::now() + timeout;
@@ -104,14 +111,12 @@ class GroupConsumer final : public Consumer {
       // The result of the commit may be in the queue still when the consumer is closed.
       const bool is_closed = rd_kafka_consumer_closed(handle_.get()) != 0;
       const KafkaMessage unread(rd_kafka_consume_queue(closing_.get(), is_closed ? 0 : kPollMs));
-      if (is_closed && !unread) return last_commit();
-      if (std::chrono::steady_clock::now() >= deadline) return std::nullopt;
+      if (is_closed && !unread) return true;
+      if (std::chrono::steady_clock::now() >= deadline) return false;
     }
   }
 
  private:
-  rd_kafka_resp_err_t& last_commit() { return handle_.get_deleter().context->last_commit; }
-
   KafkaHandle handle_;
   KafkaQueue queue_, closing_;
 };
@@ -127,7 +132,7 @@ Result<std::unique_ptr<Consumer>> open_partitions(KafkaConfig config, Wakeup& wa
 
 Result<std::unique_ptr<Consumer>> open_group(KafkaConfig config, Wakeup& wakeup,
                                              const std::vector<std::string>& topics) {
-  rd_kafka_conf_set_offset_commit_cb(config.conf.get(), on_commit);
+  rd_kafka_conf_set_offset_commit_cb(config.conf.get(), GroupConsumer::on_commit);
   TRIBUTARY_ASSIGN(KafkaHandle handle, make_handle(RD_KAFKA_CONSUMER, std::move(config)));
   auto consumer = std::make_unique<GroupConsumer>(std::move(handle));
   TRIBUTARY_TRY(consumer->subscribe(topics, wakeup));

@@ -1,8 +1,8 @@
 // Reads records through librdkafka, from given offsets or as a member of a group. Only one thread may use it.
 #pragma once
 #include <chrono>
+#include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,6 +11,11 @@
 #include "tributary/ops/topics.h"
 
 namespace tributary::cli {
+
+struct UncommittedOffset {
+  Offset offset = 0;
+  rd_kafka_resp_err_t error = RD_KAFKA_RESP_ERR_NO_ERROR;  // of the last attempt
+};
 
 class Consumer {
  public:
@@ -23,9 +28,14 @@ class Consumer {
   virtual Status status() = 0;
   // Marks all records before these positions as read.
   virtual void done_with(const Positions& next) = 0;
-  // Commits the offsets of records that are marked as read, leaves the group, and returns the result of the
-  // last commit. Returns nothing if that has not ended within the timeout. Another call continues to wait.
-  virtual std::optional<rd_kafka_resp_err_t> close(std::chrono::milliseconds timeout) = 0;
+  // Commits the offsets of records that are marked as read, and leaves the group. Returns false if that has
+  // not ended within the timeout. Another call then continues to wait.
+  virtual bool close(std::chrono::milliseconds timeout) = 0;
+  // Returns the positions that are marked as read, and whose commit the coordinator has not confirmed.
+  const std::map<PartitionId, UncommittedOffset>& uncommitted() const { return uncommitted_; }
+
+ protected:
+  std::map<PartitionId, UncommittedOffset> uncommitted_;
 };
 
 // Reads without a group: nothing is committed, no coordinator is asked.

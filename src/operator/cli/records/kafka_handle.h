@@ -30,7 +30,6 @@ struct KafkaContext {
   std::shared_ptr<const sasl::Client> sasl;  // gives the tokens of OAUTHBEARER, on a thread of librdkafka
   // A broker has refused the login or a certificate. librdkafka would try again for ever.
   Status refusal;
-  rd_kafka_resp_err_t last_commit = RD_KAFKA_RESP_ERR_NO_ERROR;  // of a group member
   void* owner = nullptr;
 };
 
