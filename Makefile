@@ -134,6 +134,7 @@ asan tsan:
 # Former names. The suites in SUITES_name stand for a name that is no suite or marker.
 
 SUITES_interop = interop brokers examples
+SUITES_upgrade = upgrade upgrade-first
 SUITES_disks = broken-disk
 SUITES_links = links links-old gathered-clients monitoring
 SUITES_archive = 'archive*' store-ceph

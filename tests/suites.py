@@ -113,12 +113,12 @@ GROUPS = {
         Suite("tidy-tests", 1800, ".ci/tidy tests", "tidy"),
         Suite("workflow", 60, "build/stores/bin/actionlint .github/workflows/*.yaml", "lint actionlint"),
     ],
-    "sanitized-broker": [Suite("sanitizers-broker", 1800, ".ci/sanitizers --part 0", "llvm")],
+    "sanitized-broker": [Suite("sanitizers-broker", 2400, ".ci/sanitizers --part 0", "llvm")],
     "sanitized-libraries": [
         Suite("sanitizers-data", 1200, ".ci/sanitizers --part 1", "llvm"),
-        Suite("sanitizers-others", 1200, ".ci/sanitizers --part 2", "llvm"),
+        Suite("sanitizers-others", 1800, ".ci/sanitizers --part 2", "llvm"),
     ],
-    "fuzzing": [Suite("fuzz", 1800, ".ci/fuzz --seconds 15", "llvm")],
+    "fuzzing": [Suite("fuzz", 2400, ".ci/fuzz --seconds 15", "llvm")],
     "simulators": [
         Suite("simulate", 500, ".ci/simulate --seconds 300 --seed $(.ci/seeds --first)"),
         Suite("planted", 1200, "tests/sim/planted-switches search build/release/bin"),
@@ -144,7 +144,8 @@ GROUPS = {
         Suite("year-self-test", 300, "tests/system/year/run --self-test", "java year namespaces"),
         Suite("year-sample", 900, "tests/system/year/run --sample 2", "java year namespaces"),
     ],
-    "upgrades": [script("system/brokers/upgrade", 1500, needs="java")],
+    "upgrades": [script("system/brokers/upgrade", 1200, "rolling", "java")],
+    "first-release": [Suite("upgrade-first", 2000, "tests/system/brokers/upgrade first", "java")],
     "failures": [*recoveries(of_security=False)],
     "secured": [
         *recoveries(of_security=True),
