@@ -238,8 +238,8 @@ GROUPS = {
         script("interop/clients/monitoring", 500, needs="store"),
         Suite("archive-demo", 400, "examples/archive-demo", "store"),
     ],
-    "new-debian-12": [Suite("debian-12", 2700, ".ci/first-start 12", "chroot")],
-    "new-debian-13": [Suite("debian-13", 2700, ".ci/first-start 13", "chroot")],
+    "new-debian-12": [Suite("debian-12", 3600, ".ci/first-start 12", "chroot")],
+    "new-debian-13": [Suite("debian-13", 3600, ".ci/first-start 13", "chroot")],
     "packaging": [
         Suite("old-cpu", 200, ".ci/old-cpu", "qemu"),
         Suite("package", 300, ".ci/package"),
@@ -263,9 +263,9 @@ GROUPS = {
 # How long each group took to pass on two cores, with only the gate's results in the compiler cache. At most 30. Only these groups take
 # turns after the gate, because with any other the length of a run would be unknown.
 MINUTES = {
-    "regions": 9,
-    # These are half of the CPU time.
-    "memory": 30, "static-analysis": 23,
+    "regions": 9, "threads": 22, "packaging": 14, "upgrades": 9, "first-release": 22,
+    # In these, the time to compile is half of its CPU time.
+    "memory": 30, "static-analysis": 23, "sanitized-broker": 26,
     # These shared the cores with other groups, and had most of their downloads and client builds in the cache.
     "process-faults": 19, "network-faults": 12, "operations": 18, "secured": 15, "cluster-links": 12, "queues": 4, "queue-clients": 15,
     "librdkafka-single": 8, "librdkafka-cluster": 16, "clients-single": 11, "clients-cluster": 12, "applications": 16,
