@@ -232,7 +232,7 @@ class SchemaReader {
 // The functions that walk through JSON would overflow the stack if it had no limit.
 bool is_too_deep(std::string_view text, size_t deepest) {
   simdjson::dom::parser parser;
-  return parser.allocate(text.size(), deepest) == simdjson::SUCCESS &&
+  return !text.empty() && parser.allocate(text.size(), deepest) == simdjson::SUCCESS &&
          parser.parse(text.data(), text.size()).error() == simdjson::DEPTH_ERROR;
 }
 
