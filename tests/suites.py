@@ -88,6 +88,7 @@ def recoveries(of_security: bool) -> Iterator[Suite]:
 PLATFORM = "build/python/bin/python tests/system/platform/run"
 LIBRDKAFKA, MATRIX = "c-clients java", "c-clients go rust java pypi"  # what these suites need
 OTHER_RELEASES = "default-values corrected-install interrupted-install link services"  # steps of tests/deploy/kubernetes/run
+PROGRAM_TARGETS = "'^(broker|cli|ops|platform)_'"  # these fuzz targets need nearly all libraries
 
 # Every run of CI, in this order.
 GATE = [
@@ -118,7 +119,8 @@ GROUPS = {
         Suite("sanitizers-data", 1200, ".ci/sanitizers --part 1", "llvm"),
         Suite("sanitizers-others", 1800, ".ci/sanitizers --part 2", "llvm"),
     ],
-    "fuzzing": [Suite("fuzz", 2400, ".ci/fuzz --seconds 15", "llvm")],
+    "fuzzed-libraries": [Suite("fuzz", 2400, f".ci/fuzz --seconds 15 --without {PROGRAM_TARGETS}", "llvm")],
+    "fuzzed-programs": [Suite("fuzz-programs", 2400, f".ci/fuzz --seconds 15 --only {PROGRAM_TARGETS}", "llvm")],
     "simulators": [
         Suite("simulate", 500, ".ci/simulate --seconds 300 --seed $(.ci/seeds --first)"),
         Suite("planted", 1200, "tests/sim/planted-switches search build/release/bin"),
@@ -266,6 +268,8 @@ MINUTES = {
     "regions": 9, "threads": 22, "packaging": 14, "upgrades": 9, "first-release": 22,
     # In these, the time to compile is half of its CPU time.
     "memory": 30, "static-analysis": 23, "sanitized-broker": 26,
+    # The fuzz targets were built together, and that time is shared out by the size of the sources.
+    "fuzzed-libraries": 21, "fuzzed-programs": 27,
     # These shared the cores with other groups, and had most of their downloads and client builds in the cache.
     "process-faults": 19, "network-faults": 12, "operations": 18, "secured": 15, "cluster-links": 12, "queues": 4, "queue-clients": 15,
     "librdkafka-single": 8, "librdkafka-cluster": 16, "clients-single": 11, "clients-cluster": 12, "applications": 16,
