@@ -145,8 +145,7 @@ class Printing {
     if (found == next_.end() || found->second <= end) return;
     report_.note(
         fmt::format("{} partition {} was read up to offset {}, but now ends at {}: it was truncated, or its "
-                    "topic was created again; "
-                    "continuing from there",
+                    "topic was created again; continuing from there",
                     id.first, id.second, found->second, end));
     found->second = unflushed_[id] = end;
   }
@@ -327,7 +326,11 @@ void report_recreated(Session& session, const std::vector<std::string>& names, c
   constexpr std::chrono::seconds kLongest{2};
   Interrupt::acknowledge();
   const auto now = session.cluster().until(std::chrono::steady_clock::now() + kLongest).metadata(names);
-  if (!now) return;
+  if (!now) {
+    session.report.note(fmt::format("could not check whether a topic was created again while it was read: {}",
+                                    now.error().message));
+    return;
+  }
   for (const TopicInfo& topic : before.topics) {
     const TopicInfo* current = now->find(topic.name);
     if (current == nullptr || current->error != wire::ErrorCode::kNone || current->id == topic.id) continue;
