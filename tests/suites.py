@@ -267,7 +267,7 @@ GROUPS = {
 MINUTES = {
     "regions": 9, "threads": 22, "packaging": 14, "upgrades": 9, "first-release": 22,
     # In these, the time to compile is half of its CPU time.
-    "memory": 30, "static-analysis": 23, "sanitized-broker": 26,
+    "memory": 30, "static-analysis": 23, "sanitized-broker": 26, "sanitized-libraries": 17,
     # The fuzz targets were built together, and that time is shared out by the size of the sources.
     "fuzzed-libraries": 21, "fuzzed-programs": 27,
     # These shared the cores with other groups, and had most of their downloads and client builds in the cache.
