@@ -159,12 +159,12 @@ class Partition {
 
   // DeleteRecords; -1 means the high watermark, and OFFSET_OUT_OF_RANGE an offset above it.
   wire::ErrorCode delete_records_before(Offset offset);
-  // A client has deleted the records below this offset. Replicas learn it from their leader, and keep it only
-  // in memory. Mirrors with a retention of their own follow this, and not the start of the log.
+  // A client has deleted the records below this offset. Replicas learn it from their leader, and store it
+  // with their logs. Mirrors with a retention of their own follow this, and not the start of the log.
   Offset deleted_until() const {
-    return std::max(deleted_until_, follower_ ? follower_->deleted_until() : 0);
+    return std::max({deleted_until_, log_->deleted_until(), follower_ ? follower_->deleted_until() : 0});
   }
-  void note_deleted(Offset until) { deleted_until_ = std::max(deleted_until_, until); }
+  void note_deleted(Offset until);
   // This broker needs the records from `offset` on, so neither retention nor DeleteRecords removes them. What
   // was asked for beyond is deleted as soon as a later call allows it. INT64_MAX: nothing is needed.
   void block_deletion_from(Offset offset);

@@ -384,6 +384,11 @@ class Log {
   // Returns a write-back for each 4 MiB appended, otherwise null.
   std::optional<Writeback> begin_writeback();
 
+  // A client has deleted the records below this offset, and not retention. It survives a restart, and is
+  // never above the log start.
+  Offset deleted_until() const;
+  Status note_deleted(Offset until);
+
   // Compaction, see cleaner.h. Below this offset superseded records are removed, and tombstones and markers
   // may be. Above it no tombstone or marker has ever been removed, not even if there was a crash, as long as
   // the caller writes the offset to the cleaner's checkpoint before setting it here.

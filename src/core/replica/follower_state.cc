@@ -127,6 +127,7 @@ FetchAction FollowerState::take(const wire::FetchResponse::PartitionData& answer
     const auto moved = log_.advance_start_offset(answer.log_start_offset, high_watermark_);
     if (!moved) return {Kind::kBackOff, -1, moved.error().message};
   }
+  (void)log_.note_deleted(deleted_until_);  // if the disk is full, the next response tries it again
   return stored ? sync_action() : FetchAction{Kind::kBackOff, -1, stored.error().message};
 }
 

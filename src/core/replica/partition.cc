@@ -250,9 +250,17 @@ ErrorCode Partition::delete_records_before(Offset offset) {
   return deleted ? ErrorCode::kNone : ErrorCode::kKafkaStorageError;
 }
 
+// DeleteRecords must work on a full disk. So an offset that cannot be stored now is stored when the log start
+// moves again.
+void Partition::note_deleted(Offset until) {
+  deleted_until_ = std::max(deleted_until_, until);
+  (void)log_->note_deleted(deleted_until_);
+}
+
 bool Partition::advance_log_start() {
   const auto moved = log_->advance_start_offset(std::min(asked_start_, deletable_end()), high_watermark_);
   if (!moved) return false;
+  if (*moved) note_deleted(deleted_until_);
   if (*moved || asked_start_ > kept_from_) notify_progress();
   return true;
 }

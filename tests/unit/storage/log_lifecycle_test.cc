@@ -78,6 +78,27 @@ TEST_F(LogLifecycleTest, CloseOfALogThatTookNoRecords_ChangesNothingOnTheDisk) {
   }
 }
 
+TEST_F(LogLifecycleTest, DeletedRecords_AreToldFromExpiredOnesAfterARestart) {
+  open();
+  fill(5);
+  ASSERT_TRUE(log_->advance_start_offset(4, 10) && log_->note_deleted(4));
+  ASSERT_TRUE(log_->advance_start_offset(6, 10));
+  reopen(false);
+  EXPECT_EQ(log_->deleted_until(), 4);
+  EXPECT_GE(log_->start_offset(), 4) << "no checkpoint of the log start was written";
+}
+
+TEST_F(LogLifecycleTest, DeletedRecords_AreNeverAboveTheLogStart) {
+  open();
+  fill(5);
+  ASSERT_TRUE(log_->advance_start_offset(6, 10) && log_->note_deleted(8));
+  EXPECT_EQ(log_->deleted_until(), 6);
+  ASSERT_TRUE(log_->truncate_to(2));
+  fill(5);
+  reopen(false);
+  EXPECT_EQ(log_->deleted_until(), 2) << "other records have the later offsets now";
+}
+
 TEST_F(LogLifecycleTest, SyncOfALogThatIsGone_SaysNothingOfTheOneInItsPlace) {
   open();
   fill(3);

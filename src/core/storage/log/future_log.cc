@@ -93,6 +93,7 @@ Status FutureLog::copy_rest(const Log& live) {
     TRIBUTARY_TRY(run(step));
   }
   TRIBUTARY_TRY(log_->advance_start_offset(live.start_offset(), live.end_offset()));
+  TRIBUTARY_TRY(log_->note_deleted(live.deleted_until()));
   return log_->close();
 }
 

@@ -174,6 +174,11 @@ void Log::set_copied_end(Offset offset) { impl_->copied_end = offset; }
 
 Offset Log::first_dirty_offset() const { return impl_->first_dirty_offset(); }
 void Log::set_first_dirty_offset(Offset offset) { impl_->first_dirty = std::min(offset, impl_->end_offset); }
+Offset Log::deleted_until() const { return impl_->deleted_until; }
+Status Log::note_deleted(Offset until) {
+  TRIBUTARY_TRY(impl_->check_open());
+  return impl_->set_deleted_until(std::max(impl_->deleted_until, std::min(until, impl_->start_offset)));
+}
 const RemovedTombstones& Log::removed_tombstones() const { return impl_->removed_tombstones; }
 void Log::note_removed_tombstones(Offset below) { impl_->note_removed_tombstones(below); }
 std::optional<TimestampMs> Log::complete_at() const { return impl_->complete_at; }

@@ -126,6 +126,11 @@ struct Log::Impl {
   }
   Offset cleaning_bound(TimestampMs now, Offset high_watermark) const;
 
+  // log_deletions.cc
+  Status set_deleted_until(Offset until);
+  Status read_deleted_until();
+  void forget_deletions_above_start();
+
   // log_sync.cc
   void note_directory_change();
   // Has the next sync include a small file that was written to the directory. `file` must be a constant.
@@ -158,6 +163,7 @@ struct Log::Impl {
   std::optional<LogLoss> loss;
 
   Offset start_offset = 0;
+  Offset deleted_until = 0;  // not above start_offset
   Offset end_offset = 0;
   std::shared_ptr<const SegmentList> sealed = std::make_shared<const SegmentList>();
   std::unique_ptr<ActiveSegment> active;

@@ -21,6 +21,7 @@ LogLoader::LogLoader(LogOptions options)
 Result<std::unique_ptr<Log::Impl>> LogLoader::load() {
   TRIBUTARY_TRY(read_directory());
   TRIBUTARY_TRY(read_metadata());
+  if (had_files_) TRIBUTARY_TRY(log_->read_deleted_until());
   if (is_new_) {
     // If the directory has lost its segments, the log must not assign offsets again that were synced before.
     const Offset lost_below = had_files_ ? options_.recovery_point : 0;
@@ -29,6 +30,11 @@ Result<std::unique_ptr<Log::Impl>> LogLoader::load() {
     TRIBUTARY_TRY(load_segments());
   }
   TRIBUTARY_TRY(check_->finish(*log_));
+  // The checkpoint of the log start can be older than the last deletion.
+  if (!options_.clean_shutdown)
+    TRIBUTARY_TRY(
+        log_->advance_start_offset(std::min(log_->deleted_until, log_->end_offset), log_->end_offset));
+  log_->forget_deletions_above_start();
   // Not earlier: until a loss is noted, only the old epochs show that the first segments are missing.
   if (!is_new_ && !options_.clean_shutdown) TRIBUTARY_TRY(log_->save_epochs());
   return std::move(log_);
