@@ -952,6 +952,21 @@ paths:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Cut'}}}}}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/links/{link}/waive:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: waive
+      tags: [links]
+      summary: Stop waiting for a dead source, or for topics that it has deleted
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/Change'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/NamedOutcome'}}}}}
+        default: {$ref: '#/components/responses/Error'}
   /v1/links/{link}/rewind:
     parameters:
       - {$ref: '#/components/parameters/link'}
@@ -1993,6 +2008,9 @@ components:
         definition: {anyOf: [{$ref: '#/components/schemas/LinkDefinition'}, {type: 'null'}]}
         partitions: {type: array, items: {$ref: '#/components/schemas/LinkPartition'}}
         refused_topics: {type: array, items: {$ref: '#/components/schemas/RefusedTopic'}}
+        notes: {type: array, items: {$ref: '#/components/schemas/RefusedTopic'}, description: Remarks on topics that are copied.}
+        waived_ms: {type: [integer, 'null'], description: When an operator last waived the link.}
+        is_waived: {type: boolean, description: Nothing waits for the source until it is back.}
     MirrorChoice:
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object

@@ -2,6 +2,7 @@
 #include <ranges>
 #include <set>
 
+#include "tributary/archive/hourly_group.h"
 #include "tributary/archive/verification.h"
 #include "tributary/base/assert.h"
 
@@ -12,6 +13,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     names.emplace(line.begin(), line.end());
   archive::SegmentListing stored;
   for (const std::string& name : names) stored.add(name, name.size());
+  for (const std::string& name : names) {
+    if (const auto note = archive::FilesNote::parse(name))
+      TRIBUTARY_ASSERT(note->from >= 0 && note->until >= 0);
+  }
   Offset end = 0;
   for (const archive::OffsetRange& gap : archive::examine(stored, {0, 1000}).gaps) {
     TRIBUTARY_ASSERT(end <= gap.from && gap.from < gap.until);

@@ -1,8 +1,29 @@
 // Any text is a link or is refused, and a link comes back from its own text. Whatever the headers of a record
-// say, a replay gives it a partition that exists. The records of mirrors and layouts come back, too.
+// say, a replay gives it a partition that exists. Mirror records, layouts and accounts come back, too.
 #include "tributary/base/assert.h"
+#include "tributary/link/account.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/link/placement.h"
+
+namespace {
+
+void check_accounts(std::string_view text) {
+  using namespace tributary::link;
+  if (const auto account = parse_account(text))
+    TRIBUTARY_ASSERT(parse_account(to_json(*account)).has_value());
+  if (const auto flow = parse_flow_account(text))
+    TRIBUTARY_ASSERT(parse_flow_account(to_json(*flow)).value() == *flow);
+  if (const auto waiver = parse_waiver(text))
+    TRIBUTARY_ASSERT(parse_waiver(to_json(*waiver)).value() == *waiver);
+  if (auto gaps = parse_mirror_gaps(text)) {
+    gaps->add({5, 9});
+    TRIBUTARY_ASSERT(gaps->contains({5, 9}) && parse_mirror_gaps(to_json(*gaps)).value() == *gaps);
+  }
+  const tributary::control::ConfigMap defaults{{"tributary.account.l" + std::string(text), "{}"}};
+  TRIBUTARY_ASSERT(LinkAccounts::read("l", &defaults).topics.empty());
+}
+
+}  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace tributary;
@@ -18,6 +39,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     for (const link::Ancestor& one : record->lineage_of(record->topic, record->own_id, 2))
       TRIBUTARY_ASSERT(one.end(1) >= 0);
   }
+  check_accounts(as_text(bytes));
   const link::GatherLayout layout = link::parse_layout(as_text(bytes));
   TRIBUTARY_ASSERT(link::parse_layout(link::to_json(layout)) == layout);
   TRIBUTARY_ASSERT(!layout.reader_of(5) || layout.reader_of(5) < layout.partitions());

@@ -18,10 +18,32 @@ struct HourlyProgress {
   TimestampMs oldest_waiting = INT64_MAX;  // the earliest timestamp of the archived records without files
   uint64_t notes_version = 0;              // changes when hours may have got notes
   bool all_take_notes = true;              // no leader runs an older version
+  // At the time `told`, the topic had all records that the sources of its links had at the time `copied`.
+  TimestampMs copied = INT64_MAX;  // INT64_MAX: it has no sources
+  TimestampMs told = 0;
+  std::string waits_for = {};  // the source that is furthest behind
 
   // Returns a time: the hours that end by then are complete, also with the late records that were appended
   // before `since`. Records are expected to arrive within `allowance_ms` of their timestamps.
   TimestampMs complete_hours(TimestampMs since, TimestampMs allowance_ms) const;
+};
+
+// Records that a link copies can come any time after their hour. So an hour is complete only if the topic has
+// had all that its sources had at the hour's end, and if the files have got all that the topic had then.
+class CopiedHours {
+ public:
+  void note(const HourlyProgress& progress);
+  // Like HourlyProgress::complete_hours(), for the progress that was noted last.
+  TimestampMs complete_hours(const HourlyProgress& progress, TimestampMs since,
+                             TimestampMs allowance_ms) const;
+
+ private:
+  struct Report {
+    TimestampMs copied = 0, told = 0;
+  };
+  Report archived_;                // the last one whose records are in the archive
+  std::optional<Report> waiting_;  // a later one
+  TimestampMs last_told_ = 0;      // while the topic had sources
 };
 
 // Returns how long after its timestamp a record may arrive without being late.
@@ -55,7 +77,8 @@ class HourMarks {
   const TimestampMs first_turn_;  // the hour that begins then is the first, if none has had its turn
   std::optional<TimestampMs> marked_until_;  // null: the store has not been asked yet
   std::map<Hour, TimestampMs> noted_;        // the hours that wait, and when their notes were first seen
-  std::optional<uint64_t> notes_version_;    // of `noted_`; null: the notes must be read
+  CopiedHours copied_;
+  std::optional<uint64_t> notes_version_;  // of `noted_`; null: the notes must be read
 };
 
 // Completes the files and marks of a deleted topic. Several brokers may do that at the same time.
@@ -78,6 +101,7 @@ class DeletedHourlyTopic {
   const TimestampMs since_;
   std::optional<TimestampMs> written_at_;   // when the files were last completed
   std::optional<std::set<Hour>> unmarked_;  // null: not known yet
+  CopiedHours copied_;                      // into the successor
 };
 
 }  // namespace tributary::archive

@@ -2,7 +2,9 @@
 // ended, and is as large as fits in memory.
 #pragma once
 #include <optional>
+#include <set>
 
+#include "tributary/archive/hour_folder.h"
 #include "tributary/archive/object_store.h"
 #include "tributary/archive/timeline.h"
 
@@ -48,7 +50,8 @@ std::optional<HourlyGroup> next_group(const Timeline& timeline, const HourlyPosi
 //
 // CLUSTER/TOPIC/TOPIC-ID/hourly-PARTITION/N has the numbers `from`, `until`, `list_from` and `epoch`, and the
 // word `inherited` if that applies. N.done stands beside it when all files of the group are written. N falls
-// with each group by the number of its offsets, so a listing begins with the last decision.
+// with each group by the number of its offsets, so a listing begins with the last decision. A FilesNote comes
+// before N.done.
 struct HourlyDecision {
   Offset from = 0, until = 0, list_from = 0;
   LeaderEpoch epoch = kNewestEpoch;  // as in the group
@@ -63,10 +66,31 @@ Result<HourlyDecision> decide(ObjectStore& store, const PartitionAddress& addres
 // Returns the records that the files are made of.
 Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& address,
                                   const Timeline& timeline, const HourlyDecision& decision);
+// What a group's files are, so that a listing shows whether one is lost. It is the name of an empty object:
+// N.files-FROM-UNTIL-TAG-COUNT-HOUR-HOUR….done, with hours such as 2026033114. Earlier versions skip it
+// because of its ending, and wrote none.
+struct FilesNote {
+  static constexpr size_t kMostHours = 12;
+
+  Offset from = 0, until = 0;
+  uint32_t tag = 0;  // as in the files' names
+  size_t count = 0;
+  std::set<Hour> hours = {};  // of their folders; only the earliest if there are more
+
+  std::string text() const;  // the name between its two dots
+  static std::optional<FilesNote> parse(std::string_view key);
+  bool operator==(const FilesNote&) const = default;
+};
+std::string decisions_folder(const PartitionAddress& address);
+Status note_files(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision,
+                  size_t count, const std::set<Hour>& hours);
 Status set_done(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision);
 // Returns null if no group has been decided yet.
 Result<std::optional<HourlyDecision>> last_decision(ObjectStore& store, const PartitionAddress& address);
-// The same among those that are not inherited.
+// Returns the decisions with files of their own that include the offset. Logs that were cut have several.
+Result<std::vector<HourlyDecision>> decisions_with(ObjectStore& store, const PartitionAddress& address,
+                                                   Offset offset);
+// The last decision among those that are not inherited.
 Result<std::optional<HourlyDecision>> last_own_decision(ObjectStore& store, const PartitionAddress& address);
 
 }  // namespace tributary::archive

@@ -53,6 +53,10 @@ class HourlyPartition {
   // Writes all remaining files of a deleted topic's partition.
   Status finish(TimestampMs now);
 
+  // Makes the files again that have the record at `offset`, also those of predecessors, and returns their
+  // keys. It stores only the `wanted` ones.
+  Result<std::vector<std::string>> remake(Offset offset, const std::set<std::string>& wanted);
+
   void check_invariants() const;
 
  private:
@@ -81,6 +85,9 @@ class HourlyPartition {
   Status complete(Predecessor& predecessor);
   Status write_decided(const HourlyDecision& decision);
   Status write(const Timeline& timeline, const HourlyDecision& decision);
+  Status make_files(const Timeline& timeline, const HourlyDecision& decision, RegisteredColumns& registered,
+                    const std::function<Status(const HourlyFiles&)>& take);
+  Status remake_own(Offset offset, const std::set<std::string>& wanted, std::vector<std::string>& keys);
   void move_behind(const HourlyDecision& decision);
 
   const HourlyTarget& target_;

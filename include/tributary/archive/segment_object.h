@@ -6,6 +6,7 @@
 // The name tells which records an object has, so a listing is the index. A name is never used twice. The
 // numbers are padded, so a store lists the objects in the order of their first offsets, and the marks last.
 #pragma once
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -98,9 +99,10 @@ struct SegmentListing {
   std::set<Absence> absent = {};
   std::set<OffsetRange> accepted = {};  // see accept_gap()
   std::optional<TieringMark> tiering = {};
-  std::optional<LogEnd> last_end = {};  // see mark_end()
-  std::optional<Offset> diverged = {};  // see mark_diverged()
-  bool had_gap = false;                 // see mark_gap()
+  std::optional<LogEnd> last_end = {};    // see mark_end()
+  std::optional<Offset> diverged = {};    // see mark_diverged()
+  bool had_gap = false;                   // see mark_gap()
+  std::map<Offset, bool> compacted = {};  // see mark_compacted(); true: it is accepted
 
   bool has_marked_start() const { return !absent.empty() && absent.begin()->offsets.from == 0; }
   // Adds the object with this name, which is without the partition's prefix. Names must come in order.
@@ -134,6 +136,10 @@ Status mark_end(ObjectStore& store, const PartitionAddress& address, const LogEn
 Status mark_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
 // Records that the operator knows of a gap. Readers still report it. The mark is accepted-FROM-UNTIL.
 Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
+// Records that the cleaner may have removed tombstones from this offset on before they were uploaded. The
+// earlier objects then have keys that the log has deleted. The mark is compacted-OFFSET, and
+// compacted-OFFSET-accepted says that the operator knows.
+Status mark_compacted(ObjectStore& store, const PartitionAddress& address, Offset offset, bool is_accepted);
 // Removes the absences and accepted gaps that `expired`, which begins at offset 0, includes.
 Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, const Absence& expired);
 // The mark is tiering-EPOCH-NUMBER-START, or tiering-EPOCH-NUMBER.

@@ -37,6 +37,8 @@ class SpanReader {
   // The span reaches the end of the archive, and no leader has marked where the log ended. If the topic is
   // deleted, its last records may be missing.
   bool has_open_end() const { return has_open_end_; }
+  // Tombstones from this offset on may be missing, although the span has earlier records. Null: none are.
+  std::optional<Offset> compacted_from() const { return compacted_from_; }
   // The timestamps of missing records are unknown. So this has each gap that may have had records of the
   // span.
   const std::vector<OffsetRange>& gaps() const { return gaps_; }
@@ -52,6 +54,7 @@ class SpanReader {
   ObjectStore& store_;
   const PartitionAddress address_;
   const TimeSpan span_;
+  std::optional<Offset> compacted_from_;
   bool is_located_ = false, has_open_end_ = false;
   Timeline timeline_;
   Offset begin_ = 0, end_ = 0;

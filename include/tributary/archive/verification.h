@@ -28,6 +28,7 @@ struct PartitionFindings {
   std::vector<OffsetRange> accepted_gaps;
   std::vector<OffsetRange> overlaps;     // several objects have these offsets; readers use one of them
   std::vector<SegmentObject> too_small;  // objects that cannot hold a batch
+  std::map<Offset, bool> compacted;      // as in SegmentListing, if a restore gets earlier records
 };
 // `expected` is as in find_gaps().
 PartitionFindings examine(const SegmentListing& stored, OffsetRange expected);

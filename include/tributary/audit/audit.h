@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "tributary/link/definition.h"
 #include "tributary/ops/session.h"
 
 namespace tributary::audit {
@@ -33,11 +34,13 @@ struct Place {
   client::ClusterOptions access;
   // Its links, which are named like their sources, and the topics that each must copy.
   std::map<std::string, std::set<std::string>> links;
+  std::map<std::string, link::LinkDefinition> described = {};  // by name; without those that have variables
 };
 
 struct Scope {
   std::optional<TimestampMs> from, until;
   bool is_deep = false;
+  std::set<std::string> filed_topics = {};  // whose hourly files are checked; empty: all
 };
 
 // Whose offsets something is about: those of a flow's source, or of a topic with hourly files. Parts that do

@@ -35,5 +35,7 @@ inline constexpr SupportedFeature kAuthorizerFeature{"tributary.authorizer", 0, 
 inline constexpr int16_t kFrequentHeartbeats = 2;
 // From this level on, the coordinator of a link writes the layouts of gathered topics (link/gather_layout.h).
 inline constexpr int16_t kWritesLayouts = 4;
+// From this level on, it also keeps the accounts of its sources (link/account.h).
+inline constexpr int16_t kWritesAccounts = 5;
 
 }  // namespace tributary::control

@@ -40,7 +40,14 @@ struct SourceTopic {
   // Of the settings that mirrors take over, those that the topic has from the source's brokers.
   std::map<std::string, std::string> defaults = {};
   GatherLayout layout = {};  // if it is gathered there
+  // The log start of each partition, like `ends`. It is never from an earlier response than the rest.
+  std::optional<std::vector<Offset>> starts = {};
   bool operator==(const SourceTopic&) const = default;
+};
+
+enum class Absence {
+  kDeleted,
+  kHidden,  // the link's user has no right to see it, so it may exist or not
 };
 
 struct SourceCatalog {
@@ -50,6 +57,8 @@ struct SourceCatalog {
   // Why the source is held (hold.h), or an empty text. Null if it does not know holds; such a source does not
   // tell DeleteRecords from retention either.
   std::optional<std::string> hold = {};
+  std::map<std::string, Absence> absent =
+      {};  // topics that it does not list, if it was asked for them by name
   bool operator==(const SourceCatalog&) const = default;
 };
 using CatalogPtr = std::shared_ptr<const SourceCatalog>;

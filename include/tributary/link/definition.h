@@ -42,7 +42,8 @@ inline constexpr std::string_view kTimestampHeader = "tributary.timestamp";  // 
 struct StartAt {
   enum class Kind { kEarliest, kLatest, kTime, kOffset } kind = Kind::kEarliest;
   int64_t time_ms = 0;
-  Offset offset = 0;  // never configured, only computed (start_points.h)
+  Offset offset = 0;       // never configured, only computed (start_points.h)
+  Offset first_seen = -1;  // where the source's log began when the link first saw it; -1: not known
   bool operator==(const StartAt&) const = default;
 };
 
@@ -108,6 +109,11 @@ struct FlowDefinition {
   std::optional<int64_t> retention_ms;     // mirror only; in place of the source's; -1: for ever
   bool operator==(const FlowDefinition&) const = default;
 };
+
+bool takes_partition(const FlowDefinition& flow, size_t partition);  // of the source
+// If two flows of a link gather one topic into one target, only the first reads it. Returns whether the
+// second would select records that the first does not.
+bool selects_more(const FlowDefinition& second, const FlowDefinition& first);
 
 struct LinkDefinition {
   std::string name;

@@ -72,6 +72,9 @@ class Filter {
 
   class Scratch;
   Verdict evaluate(const FilteredRecord& record, Scratch& scratch) const;
+  // Returns whether the filter may have kept an earlier record with the tombstone's key. Its value is
+  // unknown, and so are its offset and the headers that the tombstone lacks. Only `value exists` is false.
+  bool may_concern(const FilteredRecord& tombstone, Scratch& scratch) const;
 
  private:
   explicit Filter(std::unique_ptr<const FilterProgram> program);

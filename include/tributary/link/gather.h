@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <variant>
 
 #include "tributary/link/gather_source.h"
 #include "tributary/link/gather_stage.h"
@@ -58,6 +59,17 @@ class GatherPartition final : public replica::ProgressObserver {
   std::optional<Offset> translate(const SourceKey& source, Offset offset) const;
   OffsetSearch search(const SourceKey& source, Offset offset) const;
 
+  // Returns the first record here that came from another cluster, and from none of these topics; INT64_MAX if
+  // there is none. If the log has to be searched first, it returns the search, whose result goes to
+  // note_first_record().
+  struct FirstRecordSearch {
+    SourceKey source;
+    Offset source_next, log_end;  // when the search began
+    OffsetSearch search;
+  };
+  std::variant<Offset, FirstRecordSearch> first_record_of_others(const SourceNames& topics);
+  void note_first_record(const FirstRecordSearch& finished);
+
   void on_progress(replica::Partition& partition, replica::ProgressHook& hook) override;
 
  private:
@@ -75,6 +87,13 @@ class GatherPartition final : public replica::ProgressObserver {
   replica::ProgressHook hook_;
   std::optional<PositionRecovery> recovery_;
   std::map<SourceKey, std::unique_ptr<GatherSource>> sources_;
+  // How far removed sources had read, until the log has it. Their last records may have been filtered out.
+  std::map<SourceKey, SourcePosition> removed_;
+  struct FirstRecord {
+    Offset none_below = 0;  // at the source
+    Offset here = -1;       // -1: not found yet
+  };
+  std::map<SourceKey, FirstRecord> first_records_;  // of the sources in table_
 };
 
 }  // namespace tributary::link

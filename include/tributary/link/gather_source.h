@@ -88,6 +88,7 @@ class GatherSource final : public SourceTarget {
     std::vector<AncestorEnd> ancestors = {};
     schema::Catalog* catalog = nullptr;  // for the filter; it must not wait
     bool keeps_producers = false;        // see GatherStage::add_unchanged()
+    bool keeps_tombstones = false;       // see RecordSelector::Selection
   };
   void know(Knowledge known);
   Offset next() const override { return next_; }

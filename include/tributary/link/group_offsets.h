@@ -2,6 +2,7 @@
 // with what it remembers, so that only changes are translated and committed here. An offset moves forward
 // from what the group has committed here. It moves backward only if it did so at the source and nobody here
 // has moved it since. If several links gather into a partition, a group gets the lowest of their offsets.
+// It has read nothing of a source at which it has no offset, so it does not move past that source's records.
 // The start offsets of share groups count as commits.
 //
 // This memory is not persistent and limited in size. A group that is not remembered is treated like a new
@@ -66,26 +67,31 @@ struct GroupOffset {
   std::vector<SourceOffset> sources;  // those of the partition whose topics the group reads
   Offset limit = INT64_MAX;  // what the group has not read of other links' sources begins here; -1: unknown
   bool is_share = false;
+  // For a gathered partition: the sources at which the group has offsets, by whichever link, and the first
+  // record here of any other source. -1: unknown.
+  SourceNames read = {};
+  Offset unread = INT64_MAX;
 
   const Feed& feed() const { return sources.front().feed; }
   // Returns the source with the lowest offset here. A group that continues there misses nothing.
   const SourceOffset& least() const;
-  Offset here() const { return std::min(least().here, limit); }  // -1: unknown
+  Offset here() const { return std::min({least().here, limit, unread}); }  // -1: unknown
 };
 
 class GroupOffsets {
  public:
   // Sets the partitions that are led here, and their sources.
   // `are_all` is false if the link may have others that it cannot read now.
-  void follow(std::span<const Feed> feeds, bool are_all = true);
+  void follow(std::span<const Feed> feeds, bool are_all = true, std::string cluster_id = {});
   bool empty() const { return feeds_.empty(); }
 
   // Returns the offsets to translate: all except those that are final and have not changed.
-  // `limit_of` is asked about gathered partitions.
-  using LimitOf = std::function<Offset(const GroupOffset&)>;
+  // `limit_of` is asked about gathered partitions. It adds what the group reads by other links.
+  using LimitOf = std::function<Offset(GroupOffset&)>;
   std::vector<GroupOffset> take(const Committed& at_source, const LimitOf& limit_of = nullptr);
-  // Returns the limit that this link's source puts on the same group and partition of another link.
-  Offset limit_for(const GroupOffset& other) const;
+  // Returns the limit that this link's source puts on the same group and partition of another link, and adds
+  // the topics that the group reads there.
+  Offset limit_for(GroupOffset& other) const;
   // To be called after the translation. Returns whether there may be something to commit.
   bool has_moved(const GroupOffset& offset);
   // Returns whether to commit the offset. `committed` is what the group has here; -1: nothing.
@@ -109,12 +115,15 @@ class GroupOffsets {
   struct Translated {
     Offset here = -1;
     uint64_t round = 0;
+    SourceNames read = {};
   };
   using Place = std::pair<Uuid, int32_t>;
   static Key key_of(const GroupOffset& offset);
   Known state_of(const GroupOffset& offset) const;
   void add_unread(GroupOffset& offset) const;
+  void note_read(const Key& key, GroupOffset& offset);
 
+  std::string cluster_id_;                                                          // of the source
   std::map<std::string, std::map<int32_t, std::vector<Feed>>, std::less<>> feeds_;  // by source partition
   std::map<Place, std::vector<Feed>> gathered_;                                     // by partition here
   std::map<Key, Known> known_;

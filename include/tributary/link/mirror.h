@@ -9,6 +9,7 @@
 //
 // If the source's cleaner has outrun the copy (replica/compaction_guard.h), the log is emptied. It is filled
 // again in a new leader epoch, so that followers, consumers and the archive all leave the old records behind.
+// But a log that has records which the source lacks is never emptied: the mirror fails instead.
 //
 // Sans-IO; runs on the partition's shard.
 #pragma once
@@ -17,6 +18,7 @@
 #include <vector>
 
 #include "tributary/link/offset_shifts.h"
+#include "tributary/link/position.h"
 #include "tributary/link/source_target.h"
 #include "tributary/link/truncation_detector.h"
 #include "tributary/replica/partition.h"
@@ -80,6 +82,10 @@ class MirrorPartition final : public SourceTarget {
   // To be called after kStartAt.
   void started();
 
+  // Called before offsets that the source has lost are skipped. It has the gap stored, and returns false
+  // until that is done, so that no crash or change of leader can hide it.
+  std::function<bool(const OffsetSpan& gap)> record_gap = [](const OffsetSpan&) { return true; };
+
  private:
   Offset copied_end() const { return shifts().there(partition_.log().end_offset()); }
   void enter(MirrorState next);
@@ -87,6 +93,10 @@ class MirrorPartition final : public SourceTarget {
   replica::FetchAction fail(std::string why);
   replica::FetchAction diverge(std::string why);
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
+  std::optional<replica::FetchAction> lose(const OffsetSpan& gap, const std::string& why);
+  replica::FetchAction skip_deleted(const OffsetSpan& gap);
+  bool has_last_copies(Offset source_start) const;
+  replica::FetchAction keep_last_copies(std::string_view problem);
   replica::FetchAction refused(const wire::FetchResponse::PartitionData& answer);
   Result<bool> end_transactions_before(Offset end_of_hole);
   void note_source_end(Offset end);

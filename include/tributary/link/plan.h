@@ -14,6 +14,7 @@
 
 #include "tributary/control/image.h"
 #include "tributary/control/topic_defaults.h"
+#include "tributary/link/account.h"
 #include "tributary/link/catalog.h"
 #include "tributary/link/definition.h"
 #include "tributary/link/mirror_topic.h"
@@ -26,9 +27,11 @@ struct ChosenTopic {
   size_t flow = 0;    // index in the definition
   std::string topic;  // at the source
   std::string into;   // its name here
+  // Later flows that would copy other records into the same topic, and cannot; each with its source topic.
+  std::vector<std::pair<size_t, std::string>> displaced = {};
 };
 // Checks the name of every topic, so call it only once for each catalog. If several flows select topics for
-// the same mirror, the first one wins. A gathered topic can have any number of sources.
+// the same mirror, the first one wins. A gathered topic can have any number of sources, each by one flow.
 std::vector<ChosenTopic> choose_topics(const LinkDefinition& link, const SourceCatalog& source);
 
 // A partition of the source whose records go into a partition here.
@@ -49,12 +52,22 @@ struct Feed {
   std::vector<AncestorEnd> ancestors = {};  // only for gathering
   OffsetShifts shifts = {};                 // only for a mirror, like the next one
   bool has_own_retention = false;
-  bool keeps_producers = false;  // see aside_link()
+  bool keeps_producers = false;   // see aside_link()
+  bool keeps_tombstones = false;  // only for gathering; see RecordSelector::Selection
+  MirrorGaps gaps = {};           // only for a mirror
   // The leader epoch for every request. Before 2.4, Apache Kafka's metadata could have old epochs while
   // replicas moved (KAFKA-9212), and requests with these are refused. A source without topic ids may be that
   // old, so it gets none.
   LeaderEpoch leader_epoch() const { return topic_id.is_zero() ? kNoLeaderEpoch : epoch; }
   bool operator==(const Feed&) const = default;
+};
+
+// A topic here for which the link has sources.
+struct Target {
+  Uuid id = {};
+  std::vector<int32_t> led = {};  // the partitions for which this broker has made feeds, if they have any
+  std::string waits_for = {};     // why one of its sources has no feed; empty if all have
+  bool operator==(const Target&) const = default;
 };
 
 struct Plan {
@@ -63,8 +76,11 @@ struct Plan {
   std::vector<Feed> feeds;  // for the partitions that this broker leads
   // Topics here that are not copied, or not all of their partitions, and why.
   std::map<std::string, std::string> refused;
-  std::vector<std::string> idle_flows;         // flows without a topic, described for the operator
+  std::vector<std::string> warnings;           // what else degrades the link, such as a flow without a topic
   std::map<std::string, std::string> remarks;  // topics whose settings differ from the source's, and why
+  std::map<std::string, std::string> deleted_sources;  // topics here, and what their source may have lost
+  std::map<std::string, Target> targets;               // by name
+  bool has_all_sources = false;  // the source lists all partitions that are owed, and they have leaders
   // Topics here that have an ancestor in common with the source's. An operator can make them mirrors of these
   // by writing this record (MirrorTopicState::kReturning). If it has a reason, the operator must name the
   // topic. An error says why it is impossible.
@@ -84,13 +100,17 @@ struct Plan {
   std::map<std::string, MirrorTopic> records;               // to write, by topic name here
   std::vector<std::pair<std::string, std::string>> starts;  // settings to write, in this order
   std::map<std::string, std::string> notes;                 // more settings to write
-  std::set<std::string> without_ends;  // source topics whose end offsets are needed before they can begin
+  std::vector<std::string> spent;                           // settings to delete
+  std::set<std::string> unaccounted;                        // topics here whose accounts are among `notes`
+  std::set<std::string> without_ends;    // source topics whose end offsets are needed before they can begin
+  std::set<std::string> without_starts;  // the same for their log starts
+  std::set<std::string> absent;          // source topics to ask for by name
   std::vector<NewTopic> topics;
   std::map<std::string, int32_t> partitions;  // topics that need more partitions; the new total
   std::vector<ConfigChange> configs;
   bool wants_changes() const {
     return !(records.empty() && starts.empty() && notes.empty() && topics.empty() && partitions.empty() &&
-             configs.empty());
+             configs.empty() && spent.empty());
   }
 };
 
@@ -101,10 +121,12 @@ struct Destination {
   NodeId self = kNoNode;
   std::map<std::string, control::TopicDefault> defaults = {};  // of mirrored_configs()
   std::function<bool(const std::string& topic)> is_archived = [](const std::string&) { return false; };
+  TimestampMs now_ms = 1;
 };
 
 // In the cluster's dynamic configuration, with the name of a link: the cluster that it copies from.
 inline constexpr std::string_view kLinkedConfigPrefix = "tributary.linked.";
+std::string linked_cluster(std::string_view link, const control::Image& image);  // empty: not known
 Plan make_plan(const LinkDefinition& link, const SourceCatalog& source, std::span<const ChosenTopic> topics,
                const Destination& here);
 

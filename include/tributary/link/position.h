@@ -7,6 +7,7 @@
 // batches of unknown types.
 #pragma once
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,9 @@ struct SourceKey {
   int32_t partition = 0;
   auto operator<=>(const SourceKey&) const = default;
 };
+
+// Cluster ids and topics. An empty topic stands for all of its cluster.
+using SourceNames = std::set<std::pair<std::string, std::string>>;
 
 // Consecutive offsets of the source whose records were kept.
 struct KeptRun {

@@ -70,6 +70,9 @@ class OffsetSearch {
   // then the place at which the flow passed the offset, because the successor's records follow.
   OffsetSearch(const storage::Log& log, SourceKey source, Offset wanted, Offset end, bool has_successor);
 
+  // Records at the start of the log whose position has been deleted count as those of other sources.
+  void pass_nameless_records() { passed_ = true; }
+
   std::optional<Offset> next_read() const;  // null: result() is final
   Status on_read(ByteView batches);
   Offset result() const { return result_; }

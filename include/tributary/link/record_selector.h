@@ -28,6 +28,8 @@ class RecordSelector {
     TimeSpan times = {};       // records with other timestamps are seen, but not kept
     Share share = {};          // other records are skipped
     TopicSchemas schemas = {};
+    // For a compacted target: keeps each tombstone that may delete a record which the filter has kept.
+    bool keeps_tombstones = false;
   };
 
   // Fails with kCorruption if the records cannot be read, and with kTooLarge if they exceed the limit when

@@ -34,6 +34,7 @@ Rewind read_rewind(std::string_view link, std::string_view flow, const control::
 struct TopicStart {
   std::vector<Offset> ends;  // of the partitions that were there first; -1: unknown, begins at the end
   StartAt others;
+  std::vector<Offset> first_seen = {};  // by partition; see StartAt
   StartAt of(size_t partition) const;
 };
 
@@ -63,7 +64,7 @@ class StartPoints {
 };
 
 // Returns the offset to begin at. `at_time` is that of the first record at or after the time in `start`; -1:
-// no record is that new.
+// no record is that new. The result is below `source_start` if records that were owed have been deleted.
 Offset first_offset(const StartAt& start, Offset source_start, Offset source_end, Offset at_time);
 
 }  // namespace tributary::link

@@ -61,6 +61,10 @@ struct LinkNameOptions {
 };
 Result<LinkChanges> link_delete(Session& session, const LinkNameOptions& options);
 
+// Accepts what the link lacks: the records of a source that is down, and of topics that it has deleted or
+// hidden.
+Result<LinkChanges> link_waive(Session& session, const LinkNameOptions& options);
+
 // Pauses or resumes the whole link.
 Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& options, bool paused);
 

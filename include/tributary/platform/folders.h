@@ -23,6 +23,7 @@ struct FileChange {
   Action action = Action::kUnchanged;
   // The settings that a YAML file loses and gets, each behind the keys that it stands under.
   std::vector<std::string> removed = {}, added = {};
+  std::vector<std::string> deletions = {};  // a sentence for each of these changes that can delete records
 };
 std::string_view name_of(FileChange::Action action);
 

@@ -32,12 +32,16 @@ struct ArchiveTopicLag {  // of the partitions that are led there
   std::optional<TimestampMs> hourly_complete;
   TimestampMs archived_until = INT64_MAX, oldest_waiting = INT64_MAX;
   std::optional<int64_t> notes_version;  // missing: the broker's version takes no notes
+  TimestampMs copied = INT64_MAX, told = 0;
+  std::string waits_for = {};
 
   void fields(auto& f) {
     if (f.has(hourly_complete.has_value())) {
       f("archived_until_ms", archived_until, "hourly_complete_ms", hourly_complete);
       f("hourly_notes_version", notes_version, "hourly_oldest_waiting_ms", oldest_waiting);
     }
+    if (f.has(copied != INT64_MAX))
+      f("hourly_sources_ms", copied, "hourly_sources_told_ms", told, "hourly_waits_for", waits_for);
     f("index_sum", index_sum, "lag", lag, "lag_bytes", lag_bytes, "lag_seconds", lag_seconds);
     f("partitions", partitions, "topic", topic, "unknown", unknown);
   }
@@ -96,10 +100,12 @@ struct SpanFinding {  // it has one of these; the offsets come last in each part
   std::string damage = {};
   std::optional<Range> gap = {};
   bool open_end = false;
+  std::optional<Offset> compacted = {};  // see archive::mark_compacted()
   std::optional<Range> offsets = {};
   TimestampMs latest = 0;  // of the last object
 
   void fields(auto& f) {
+    if (f.has(compacted.has_value())) f("compacted_from", compacted);
     if (f.has(!damage.empty())) f("damage", damage);
     if (f.has(gap.has_value())) f("gap", gap);
     if (f.has(open_end)) f("open_end", open_end);
@@ -224,6 +230,8 @@ struct Gap {  // in the archive of this cluster
   void fields(auto& f) { address.fields(f), f("from", from, "until", until); }
 };
 inline constexpr Question<Gap, List<>> kAcceptGap{kArchiveQuestion, "accept"};
+// Accepts that tombstones may be missing from the gap's first offset on.
+inline constexpr Question<Gap, List<>> kAcceptCompaction{kArchiveQuestion, "accept-compaction"};
 
 // The leaders compare these topics, and the partitions with known gaps, and upload what is missing.
 struct TopicsToRepair {
@@ -253,6 +261,21 @@ struct Filed : List<> {
   void fields(auto& f) { f("epoch", epoch), List::fields(f), f("until", until); }
 };
 inline constexpr Question<Address, Filed> kFiled{kArchiveQuestion, "filed"};
+
+// Makes the hourly files again that have the record at this offset, and stores those of `keys`.
+struct FilesToRemake {
+  Address address;
+  Offset offset = -1;
+  std::vector<std::string> keys;
+
+  void fields(auto& f) { address.fields(f), f("keys", keys, "offset", offset); }
+};
+struct RemadeFile {
+  std::string key;
+
+  void cells(auto& f) { f.cells(key); }
+};
+inline constexpr Question<FilesToRemake, List<RemadeFile>> kRemakeFiles{kArchiveQuestion, "remake"};
 
 struct SomeRows {  // of an hourly file
   std::string key;

@@ -22,7 +22,7 @@ struct LinkPartition {
   }
 };
 
-struct LinkTopic {  // a topic that is not copied
+struct LinkTopic {  // a topic that is not copied, or a note on one
   std::string name, reason;
 
   void fields(auto& f) { f("reason", reason, "topic", name); }
@@ -49,17 +49,23 @@ struct Link {
   std::vector<LinkPartition> flows = {};
   std::vector<LinkTopic> topics = {};
   std::vector<LinkReturn> returns = {};
+  std::vector<LinkTopic> notes = {};
+  int64_t waived_ms = 0;   // of the last waiver; 0: there was none
+  bool is_waived = false;  // nothing waits for its source
 
   void fields(auto& f) {
     const bool first = f.has(!state.empty());
     if (first) f("cluster_id", cluster_id, "coordinator", coordinator, "definition", definition);
     if (first || !flows.empty()) f("flows", flows);
     if (first) f("group_errors", group_errors, "group_offsets", group_offsets);
+    if (f.has(is_waived)) f("is_waived", is_waived);
     f.required("name", name);
+    if (f.has(!notes.empty())) f("notes", notes);
     if (first) f("reason", reason);
     if (first || !returns.empty()) f("returns", returns);
     if (first) f("state", state);
     if (first || !topics.empty()) f("topics", topics);
+    if (f.has(waived_ms > 0)) f("waived_ms", waived_ms);
   }
 };
 

@@ -69,6 +69,8 @@ Status add_span(archive::SpanReader& reader, const archive::RecordedEnds& record
   for (const archive::OffsetRange& gap : reader.gaps())
     items.push_back({.partition = partition, .gap = reports::Range{gap.from, gap.until}});
   if (reader.has_open_end()) items.push_back({.partition = partition, .open_end = true});
+  if (reader.compacted_from())
+    items.push_back({.partition = partition, .compacted = reader.compacted_from()});
   const auto pieces = reader.timeline().pieces();
   items.push_back({.partition = partition,
                    .offsets = reports::Range{reader.begin(), reader.end()},

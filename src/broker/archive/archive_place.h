@@ -40,6 +40,9 @@ struct ArchiveLag {
   archive::OffsetRange expected = {};  // see PartitionUpload::expected()
   Offset log_start = 0, log_end = 0;
   ArchivePlace place = {};
+  // With hourly files, as in archive::HourlyProgress.
+  TimestampMs copied = INT64_MAX, told = 0;
+  std::string waits_for = {};
 
   int64_t records() const { return archived < 0 ? 0 : std::max<int64_t>(end - archived, 0); }
 };

@@ -21,6 +21,7 @@ enum class ArchiveTrouble : uint8_t {
   kRead,
   kRestore,
   kHourlyFiles,
+  kHourlySource,  // an hour is over, and a link has not copied all that its source had by then
   kExpiry,
   kVerify,  // the comparison with the logs fails
   kDamage,

@@ -6,6 +6,7 @@
 #include "archive/archive_status.h"
 #include "archive/archive_verifier.h"
 #include "archive/damaged_objects.h"
+#include "archive/hold_watch.h"
 #include "archive/hourly_writer.h"
 #include "archive/store_watch.h"
 #include "shard/within.h"
@@ -139,6 +140,23 @@ Result<Parts> tell_rows(ArchiveService& service, const std::string& question) {
   return in_parts(std::move(rows));
 }
 
+Result<Parts> remake_files(ArchiveService& service, const std::string& question) {
+  const reports::FilesToRemake asked = reports::kRemakeFiles.read(question);
+  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
+  if (!service.hourly_writer || address.cluster_id != service.node.cluster_id || asked.offset < 0 ||
+      asked.offset > INT64_MAX / 2)
+    return fail(Errc::kInvalidArgument, "the request names no hourly files of this cluster");
+  TRIBUTARY_TRY(service.hold_watch->allow_writes());
+  archive::HourlyPartition files(service.hourly_writer->target(), address);
+  TRIBUTARY_ASSIGN(auto keys, files.remake(asked.offset, {asked.keys.begin(), asked.keys.end()}));
+  reports::List<reports::RemadeFile> remade;
+  for (std::string& key : keys) {
+    if (std::ranges::count(asked.keys, key) > 0) spdlog::warn("an operator has had {} written again", key);
+    remade.items.push_back({std::move(key)});
+  }
+  return in_parts(std::move(remade));
+}
+
 Result<Parts> list_page(ArchiveService& service, const std::string& question) {
   const reports::PageStart start = reports::kListObjects.read(question);
   TRIBUTARY_ASSIGN(const archive::Listing listing, service.store->list({start.prefix, start.after, ""}));
@@ -165,6 +183,17 @@ Result<Parts> accept_gap(ArchiveService& service, const std::string& question) {
   TRIBUTARY_TRY(archive::accept_gap(*service.store, address, gap));
   spdlog::warn("{}-{}: an operator has accepted that the archive lacks {}", address.topic, address.partition,
                archive::to_string(gap));
+  return in_parts(reports::List<>{});
+}
+
+Result<Parts> accept_compaction(ArchiveService& service, const std::string& question) {
+  const reports::Gap asked = reports::kAcceptCompaction.read(question);
+  TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
+  if (address.cluster_id != service.node.cluster_id || asked.from < 0)
+    return fail(Errc::kInvalidArgument, "the request names no offset in the archive of this cluster");
+  TRIBUTARY_TRY(archive::mark_compacted(*service.store, address, asked.from, true));
+  spdlog::warn("{}-{}: an operator has accepted that the archive may lack tombstones from offset {} on",
+               address.topic, address.partition, asked.from);
   return in_parts(reports::List<>{});
 }
 
@@ -219,17 +248,20 @@ struct Question {
   void (*answer)(Shard&, const std::string&, const TakeParts&);
   bool writes = false;
 };
-constexpr Question kQuestions[] = {{reports::kCheckStore.ask, answer_check, true},
-                                   {reports::kChosenTopics.ask, answer_chosen},
-                                   {reports::kLeaderLogs.ask, answer_partitions},
-                                   {reports::kHourlyTopics.ask, answer_hourly},
-                                   {reports::kFiled.ask, answer_from_store<tell_filed>},
-                                   {reports::kFileRows.ask, answer_from_store<tell_rows>},
-                                   {reports::kListObjects.ask, answer_from_store<list_page>},
-                                   {reports::kReadObjects.ask, answer_read},
-                                   {reports::kRecordedEnds.ask, answer_from_store<list_ends>},
-                                   {reports::kAcceptGap.ask, answer_from_store<accept_gap>, true},
-                                   {reports::kRepair.ask, answer_repair, true}};
+constexpr Question kQuestions[] = {
+    {reports::kCheckStore.ask, answer_check, true},
+    {reports::kChosenTopics.ask, answer_chosen},
+    {reports::kLeaderLogs.ask, answer_partitions},
+    {reports::kHourlyTopics.ask, answer_hourly},
+    {reports::kFiled.ask, answer_from_store<tell_filed>},
+    {reports::kFileRows.ask, answer_from_store<tell_rows>},
+    {reports::kListObjects.ask, answer_from_store<list_page>},
+    {reports::kReadObjects.ask, answer_read},
+    {reports::kRecordedEnds.ask, answer_from_store<list_ends>},
+    {reports::kAcceptGap.ask, answer_from_store<accept_gap>, true},
+    {reports::kAcceptCompaction.ask, answer_from_store<accept_compaction>, true},
+    {reports::kRemakeFiles.ask, answer_from_store<remake_files>, true},
+    {reports::kRepair.ask, answer_repair, true}};
 
 }  // namespace
 

@@ -87,9 +87,9 @@ bool DeletedHourlyTopics::advance(Topic& topic) {
   if (!is_wanted) return true;
   const TimestampMs now = node_.clock.wall_ms();
   // The successor's own marker reports a leader that does not answer.
-  constexpr archive::HourlyProgress kUnknown{0, 0, 0};
+  const archive::HourlyProgress unknown{0, 0, 0};
   archive::HourlyProgress progress;
-  if (successor) progress = is_restoring ? kUnknown : survey_.ask(*image, {successor})[0].value_or(kUnknown);
+  if (successor) progress = is_restoring ? unknown : survey_.ask(*image, {successor})[0].value_or(unknown);
   const Result<bool> done = topic.rest.advance(progress, now);
   if (done) {
     topic.problem.clear();

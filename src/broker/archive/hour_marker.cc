@@ -35,7 +35,9 @@ HourMarker::Topic::Topic(ArchiveService& service, archive::HourlyTopic archived,
     : address(std::move(archived)),
       marks(service.hourly_writer->target(), address, now),
       problem(service.problems, ArchiveTrouble::kHourlyFiles),
-      surveyed(now) {}
+      source_problem(service.problems, ArchiveTrouble::kHourlySource),
+      surveyed(now),
+      fed(now) {}
 
 HourMarker::HourMarker(ArchiveService& service)
     : service_(service),
@@ -118,13 +120,26 @@ std::vector<control::TopicPtr> HourMarker::follow_topics(control::ImagePtr& imag
   return led;
 }
 
+// One round without an answer is no problem either.
+TimestampMs HourMarker::patience_ms() const {
+  return kLeaderChangeMs + 3 * archive::allowance_of(service_.hourly_writer->target()) / 2;
+}
+
+void HourMarker::watch_sources(Topic& topic, const archive::HourlyProgress& progress, TimestampMs now) {
+  const TimestampMs usual_lag = std::max(service_.hourly_writer->target().grace_ms, patience_ms());
+  if (!topic.marks.is_waiting(now) || progress.copied >= now - usual_lag) topic.fed = now;
+  if (now <= topic.fed + patience_ms()) return topic.source_problem.clear();
+  topic.source_problem.raise(fmt::format(
+      "the hours of {} get no _SUCCESS while they wait for {}. If that source will not come back, "
+      "run 'tributary link waive' for its link",
+      topic.address.name, progress.waits_for));
+}
+
 bool HourMarker::mark(Topic& topic, const Result<archive::HourlyProgress>& progress, TimestampMs now) {
   if (progress) topic.surveyed = now;
   const auto done = progress.and_then([&](const auto& known) { return topic.marks.advance(known, now); });
-  // One round without an answer is no problem either.
-  const TimestampMs timeout =
-      kLeaderChangeMs + 3 * archive::allowance_of(service_.hourly_writer->target()) / 2;
-  if (!done && (progress || (topic.marks.is_waiting(now) && now > topic.surveyed + timeout))) {
+  if (progress) watch_sources(topic, *progress, now);
+  if (!done && (progress || (topic.marks.is_waiting(now) && now > topic.surveyed + patience_ms()))) {
     topic.problem.raise(
         fmt::format("cannot write _SUCCESS for the hours of {}, trying again until it works: {}",
                     topic.address.name, done.error().message));

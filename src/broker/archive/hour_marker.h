@@ -27,9 +27,10 @@ class HourMarker {
     const archive::HourlyTopic address;
     std::atomic<bool> has_task = false;  // then only the task's thread uses the members below
     archive::HourMarks marks;
-    ArchiveProblem problem;
+    ArchiveProblem problem, source_problem;
     bool is_restoring = false;
     TimestampMs surveyed;  // when all leaders have last answered
+    TimestampMs fed;       // when no hour has last waited for a source
   };
   struct Task {
     std::shared_ptr<Topic> topic;
@@ -43,6 +44,8 @@ class HourMarker {
   void run_task();
   // Returns false if more hours can be marked at once.
   bool mark(Topic& topic, const Result<archive::HourlyProgress>& progress, TimestampMs now);
+  void watch_sources(Topic& topic, const archive::HourlyProgress& progress, TimestampMs now);
+  TimestampMs patience_ms() const;
 
   ArchiveService& service_;
   Node& node_ = service_.node;

@@ -14,6 +14,7 @@ namespace {
 using archive::HourlyProgress;
 
 constexpr int64_t kHourlyTimeoutMs = 10'000;
+constexpr size_t kLongestCause = 1'000;
 
 void merge_progress(HourlyProgress& all, const HourlyProgress& part) {
   all.complete = std::min(all.complete, part.complete);
@@ -21,6 +22,9 @@ void merge_progress(HourlyProgress& all, const HourlyProgress& part) {
   all.oldest_waiting = std::min(all.oldest_waiting, part.oldest_waiting);
   all.notes_version += part.notes_version;
   all.all_take_notes = all.all_take_notes && part.all_take_notes;
+  if (part.copied != INT64_MAX) all.told = std::max(all.told, part.told);
+  if (part.copied < all.copied) all.waits_for = part.waits_for;
+  all.copied = std::min(all.copied, part.copied);
 }
 
 void add_reported_topics(std::string_view part, TopicLags& report) {
@@ -42,9 +46,14 @@ Result<HourlyProgress> progress_in(const TopicLags& report, const std::string& n
   const reports::ArchiveTopicLag& topic = found->second;
   if (topic.partitions != share.partitions || topic.index_sum != share.index_sum)
     return fail(Errc::kNotFound, "it does not lead the partitions that the metadata gives it");
-  return HourlyProgress{*topic.hourly_complete, topic.archived_until, topic.oldest_waiting,
+  return HourlyProgress{*topic.hourly_complete,
+                        topic.archived_until,
+                        topic.oldest_waiting,
                         static_cast<uint64_t>(topic.notes_version.value_or(0)),
-                        topic.notes_version.has_value()};
+                        topic.notes_version.has_value(),
+                        topic.copied,
+                        topic.told,
+                        topic.waits_for};
 }
 
 }  // namespace
@@ -52,14 +61,23 @@ Result<HourlyProgress> progress_in(const TopicLags& report, const std::string& n
 void add_hourly_progress(const ArchiveService& service, const std::vector<ArchiveLag>& lags,
                          TopicLags& topics) {
   std::map<std::string, HourlyProgress> by_name;
-  for (const ArchiveLag& lag : lags)
-    if (lag.is_hourly) merge_progress(by_name[lag.topic], service.hourly_writer->progress_of(lag));
+  for (const ArchiveLag& lag : lags) {
+    if (!lag.is_hourly) continue;
+    HourlyProgress progress = service.hourly_writer->progress_of(lag);
+    progress.copied = lag.copied;
+    progress.told = lag.told;
+    progress.waits_for = lag.waits_for.substr(0, kLongestCause);
+    merge_progress(by_name[lag.topic], progress);
+  }
   for (const auto& [name, progress] : by_name) {
     reports::ArchiveTopicLag& topic = topics[name];
     topic.hourly_complete = progress.complete;
     topic.archived_until = progress.archived;
     topic.oldest_waiting = progress.oldest_waiting;
     topic.notes_version = static_cast<int64_t>(progress.notes_version);
+    topic.copied = progress.copied;
+    topic.told = progress.told;
+    topic.waits_for = progress.waits_for;
   }
 }
 

@@ -98,7 +98,6 @@ void ShardArchive::on_config(replica::Partition& partition) {
 }
 
 void ShardArchive::keep_last_upload(LedPartition& led) {
-  if (led.partition().log().end_offset() == 0) return;
   LastUpload last{led.place(), led.address(), led.upload().options().is_hourly, led.upload().last_task()};
   if (shard_.image()->find_topic(last.address.topic_id)) return removed_.push_back(std::move(last));
   service_.last_uploads->add(std::move(last));
@@ -309,7 +308,16 @@ std::optional<ArchiveLag> ShardArchive::lag_of(const replica::Partition& partiti
 std::vector<ArchiveLag> ShardArchive::lags() const {
   std::vector<ArchiveLag> lags;
   lags.reserve(partitions_.size());
-  for (const auto& [key, led] : partitions_) lags.push_back(led->lag());
+  for (const auto& [key, led] : partitions_) {
+    const TimestampMs told =
+        shard_.node().clock.wall_ms();  // an idle partition is archived up to a later time
+    ArchiveLag& lag = lags.emplace_back(led->lag());
+    if (!lag.is_hourly) continue;
+    SourcesComplete sources = shard_.links().sources_complete(led->partition());
+    lag.copied = sources.until == INT64_MAX ? INT64_MAX : std::min(sources.until, told);
+    lag.told = told;
+    lag.waits_for = std::move(sources.waits_for);
+  }
   return lags;
 }
 

@@ -52,6 +52,22 @@ void Gathering::search(const link::SourceKey& source, Offset offset, Found found
   search_on(std::make_shared<link::OffsetSearch>(gather_.search(source, offset)), std::move(found));
 }
 
+Offset Gathering::first_record_of_others(const link::SourceNames& topics) {
+  if (!gather_.is_ready() || seeks_first_record_) return -1;
+  auto first = gather_.first_record_of_others(topics);
+  if (const Offset* known = std::get_if<Offset>(&first)) return *known;
+  using Search = link::GatherPartition::FirstRecordSearch;
+  const auto wanted = std::make_shared<Search>(std::get<Search>(std::move(first)));
+  seeks_first_record_ = true;
+  search_on({wanted, &wanted->search}, [this, wanted, topics](std::optional<Offset> found) {
+    seeks_first_record_ = false;
+    if (!found) return;
+    gather_.note_first_record(*wanted);
+    first_record_of_others(topics);  // so that the next call knows all sources
+  });
+  return -1;
+}
+
 void Gathering::search_on(std::shared_ptr<link::OffsetSearch> search, Found found) {
   shard_.schedule(while_alive_([this, search = std::move(search), found = std::move(found)] {
     const auto from = search->next_read();

@@ -39,6 +39,9 @@ class Gathering {
   using Found = std::function<void(std::optional<Offset>)>;
   void search(const link::SourceKey& source, Offset offset, Found found);
 
+  // See GatherPartition::first_record_of_others(). Returns -1 while the log is searched.
+  Offset first_record_of_others(const link::SourceNames& topics);
+
   // Returns where the log ends if it has all that was gathered so far, and otherwise -1.
   Offset written_end() const { return flush_due_ ? -1 : partition_.log().end_offset(); }
 
@@ -53,6 +56,7 @@ class Gathering {
   link::GatherPartition gather_;
   std::map<link::SourceKey, std::pair<link::GatherSource*, Calls>> calls_;
   bool flush_due_ = false;
+  bool seeks_first_record_ = false;
   net::TimerQueue::Handle wake_;
   net::WhileAlive while_alive_;
 };

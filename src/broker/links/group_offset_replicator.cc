@@ -44,7 +44,7 @@ GroupOffsetReplicator::~GroupOffsetReplicator() {
 
 void GroupOffsetReplicator::follow(link::CatalogPtr source, const link::Plan& plan) {
   source_ = std::move(source);
-  offsets_.follow(plan.feeds, plan.fault.empty() && plan.refused.empty());
+  offsets_.follow(plan.feeds, plan.fault.empty() && plan.refused.empty(), source_->cluster_id);
   const auto before = std::exchange(promoting_, {});
   for (const link::Feed& feed : plan.feeds) {
     if (!feed.promoting || link_->groups.empty()) continue;
@@ -143,11 +143,11 @@ void GroupOffsetReplicator::translate(const link::Committed& committed) {
     note(fmt::format("group {} at the source: {}", group, wire::error_name(error)));
   translate_offsets(
       service_, link_->name,
-      offsets_.take(committed, [this](const link::GroupOffset& offset) { return limit_of(offset); }),
+      offsets_.take(committed, [this](link::GroupOffset& offset) { return limit_of(offset); }),
       while_alive_([this](std::vector<link::GroupOffset> offsets) { commit(std::move(offsets)); }));
 }
 
-Offset GroupOffsetReplicator::limit_of(const link::GroupOffset& offset) {
+Offset GroupOffsetReplicator::limit_of(link::GroupOffset& offset) {
   const Links::Limit limit = service_.agents->limit_of(link_->name, offset);
   if (limit.offset < 0 && waits_.empty())
     waits_ = fmt::format(

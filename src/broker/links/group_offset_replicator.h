@@ -39,7 +39,7 @@ class GroupOffsetReplicator {
   void commit(std::vector<link::GroupOffset> offsets);
   void end();
   void note(std::string fault);
-  Offset limit_of(const link::GroupOffset& offset);
+  Offset limit_of(link::GroupOffset& offset);
 
   LinkService& service_;
   Node& node_ = service_.node;

@@ -36,6 +36,7 @@ LinkAgent::LinkAgent(LinkService& service, link::LinkDefinition definition, clie
       source_schemas_(std::make_shared<SourceSchemas>(service.schemas, *link_, *security_)),
       source_({service.node.control, *security_}, link_, [this] { plan_soon(); }),
       coordinator_(service, link_->name, [this] { plan_soon(); }),
+      gaps_(service, link_->name),
       groups_(service, {service.node.control, *security_}, link_),
       plan_timer_(service.node.control),
       work_(service.node.shards.size()) {}
@@ -48,6 +49,7 @@ LinkAgent::~LinkAgent() {
 void LinkAgent::follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors) {
   image_ = std::move(image);
   mirrors_ = std::move(mirrors);
+  gaps_.follow(image_);
   plan_soon();
 }
 
@@ -61,7 +63,8 @@ LinkReport LinkAgent::report() const {
   if (source_.catalog()) report.cluster_id = source_.catalog()->cluster_id;
   report.coordinator = speaks_;
   report.refused = refused_;
-  report.idle_flows = idle_flows_;
+  report.warnings = warnings_;
+  for (const auto* notes : {&deleted_sources_, &remarks_}) report.notes.insert(notes->begin(), notes->end());
   report.returns = returns_;
   report.groups = groups_.report();
   if (speaks_) {
@@ -72,6 +75,8 @@ LinkReport LinkAgent::report() const {
   }
   if (report.reason.empty() && !report.groups.reason.empty())
     report.reason = fmt::format("consumer group offsets are not copied: {}", report.groups.reason);
+  if (report.reason.empty() && !deleted_sources_.empty())
+    report.reason = fmt::format("{}: {}", deleted_sources_.begin()->first, deleted_sources_.begin()->second);
   return report;
 }
 
@@ -89,11 +94,25 @@ void LinkAgent::plan() {
   source_.want_configs(speaks_);
   if (!source_.catalog()) return;
   link::Plan plan = make_plan();
-  if (speaks_) source_.want_ends(plan.without_ends);
+  source_.want_details(speaks_ ? SourceWatch::Details{plan.without_ends, plan.without_starts, plan.absent}
+                               : SourceWatch::Details{});
+  end_waiver(plan);
   say_news(plan);
   groups_.follow(source_.catalog(), plan);
-  share_out(std::move(plan.feeds));
+  share_out(plan);
   if (speaks_) coordinator_.carry_out(std::move(plan));
+}
+
+// The source may have failed just before the waiver. So only a request that began after it shows that the
+// source is back, and that is the second one to be answered.
+void LinkAgent::end_waiver(link::Plan& plan) {
+  const auto waiver = link::read_waiver(link_->name, image_->find_config(control::ResourceType::kBroker, ""));
+  if (std::exchange(waiver_, waiver) != waiver) answers_before_waiver_ = source_.answers();
+  source_.tell_each_answer(speaks_ && waiver.covers_source);
+  const bool is_back =
+      plan.has_all_sources && source_.fault().empty() && source_.answers() >= answers_before_waiver_ + 2;
+  if (waiver.covers_source && is_back)
+    plan.notes.emplace(link::waiver_key(link_->name), to_json(link::Waiver{waiver.time_ms, false}));
 }
 
 // Replays go on in a cluster that is held, because a recovery needs them.
@@ -113,6 +132,7 @@ link::Plan LinkAgent::make_plan() const {
         patterns_in(control::broker_text(*image_, *node_.values, node_.node_id, "tributary.archive.topics")));
     return service_.has_archive && patterns && patterns->match(topic);
   };
+  here.now_ms = node_.clock.wall_ms();
   return link::make_plan(*link_, source, source_.topics(), here);
 }
 
@@ -131,15 +151,17 @@ void LinkAgent::say_news(const link::Plan& plan) {
   };
   say(plan.refused, refused_, "cannot copy ");
   if (speaks_) say(plan.remarks, remarks_, "settings of ");
-  if (plan.idle_flows != idle_flows_)
-    for (const std::string& flow : plan.idle_flows) spdlog::warn("link {}: {}", link_->name, flow);
+  say(plan.deleted_sources, deleted_sources_, "");
+  if (plan.warnings != warnings_)
+    for (const std::string& warning : plan.warnings) spdlog::warn("link {}: {}", link_->name, warning);
   refused_ = plan.refused;
   remarks_ = plan.remarks;
-  idle_flows_ = plan.idle_flows;
+  deleted_sources_ = plan.deleted_sources;
+  warnings_ = plan.warnings;
   returns_ = plan.returns;
 }
 
-void LinkAgent::share_out(std::vector<link::Feed> feeds) {
+void LinkAgent::share_out(link::Plan& plan) {
   const link::SourceCatalog& source = *source_.catalog();
   const bool topic_ids =
       std::ranges::none_of(source.topics, [](const auto& topic) { return topic.second.id.is_zero(); });
@@ -147,6 +169,8 @@ void LinkAgent::share_out(std::vector<link::Feed> feeds) {
   brokers.reserve(source.brokers.size());
   for (const auto& [id, broker] : source.brokers) brokers.push_back({broker.host, broker.port});
   source_schemas_->set_brokers(std::move(brokers));
+  if (!targets_ || *targets_ != plan.targets)
+    targets_ = std::make_shared<const LinkWork::Targets>(std::move(plan.targets));
   std::vector<LinkWork> parts(work_.size(), LinkWork{link_,
                                                      security_,
                                                      gathers_,
@@ -155,8 +179,10 @@ void LinkAgent::share_out(std::vector<link::Feed> feeds) {
                                                      source.cluster_id,
                                                      source.brokers,
                                                      topic_ids,
-                                                     {}});
-  for (link::Feed& feed : feeds)
+                                                     {},
+                                                     targets_,
+                                                     plan.fault.empty() ? source_.fault() : plan.fault});
+  for (link::Feed& feed : std::exchange(plan.feeds, {}))
     parts[node_.shard_of(feed.into, feed.into_partition)].feeds.push_back(std::move(feed));
   for (size_t i = 0; i < parts.size(); ++i) {
     if (work_[i] && *work_[i] == parts[i]) continue;

@@ -8,6 +8,7 @@
 #include <vector>
 #include "tributary/net/timer.h"
 
+#include "links/gap_recorder.h"
 #include "links/group_offset_replicator.h"
 #include "links/link_coordinator.h"
 #include "links/link_report.h"
@@ -28,6 +29,7 @@ class LinkAgent {
   void follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors);
   void plan_soon();
   const link::GroupOffsets& group_offsets() const { return groups_.offsets(); }
+  GapRecorder& gaps() { return gaps_; }
   void request_metadata_refresh() { source_.request_metadata_refresh(); }
   LinkReport report() const;  // without name and definition
 
@@ -35,7 +37,8 @@ class LinkAgent {
   void plan();
   link::Plan make_plan() const;
   void say_news(const link::Plan& plan);
-  void share_out(std::vector<link::Feed> feeds);
+  void end_waiver(link::Plan& plan);
+  void share_out(link::Plan& plan);
 
   LinkService& service_;
   Node& node_ = service_.node;
@@ -48,17 +51,22 @@ class LinkAgent {
   std::shared_ptr<const link::MirrorTopics> mirrors_;
   SourceWatch source_;
   LinkCoordinator coordinator_;
+  GapRecorder gaps_;
   GroupOffsetReplicator groups_;
   net::Timer plan_timer_;
   bool plan_due_ = false;
-  std::map<std::string, std::string> refused_;  // of the last plan, like the next three
+  std::map<std::string, std::string> refused_;  // of the last plan, like the next four
   std::map<std::string, std::string> remarks_;
-  std::vector<std::string> idle_flows_;
+  std::map<std::string, std::string> deleted_sources_;
+  std::vector<std::string> warnings_;
   std::map<std::string, Result<link::MirrorTopic>> returns_;
   std::string fault_;              // why it copies nothing at all
   bool is_held_ = false;           // that is because of a hold
   bool speaks_ = false;            // this broker coordinates the link
   std::vector<LinkWorkPtr> work_;  // by shard
+  std::shared_ptr<const LinkWork::Targets> targets_;
+  link::Waiver waiver_;
+  uint64_t answers_before_waiver_ = 0;
 };
 
 }  // namespace tributary::broker

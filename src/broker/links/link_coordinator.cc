@@ -37,22 +37,23 @@ LinkCoordinator::LinkCoordinator(LinkService& service, std::string link, std::fu
       plan_again_(std::move(plan_again)),
       rest_(service.node.control) {}
 
-void LinkCoordinator::carry_out(link::Plan plan) {
-  unmade_.clear();
+bool LinkCoordinator::carry_out(link::Plan plan) {
+  unmade_ = plan.unaccounted;
   for (const auto& [topic, mirror] : plan.records) unmade_.insert(topic);
   for (const auto& topic : plan.topics) unmade_.insert(topic.name);
   if (!plan.wants_changes()) {
     said_ = {};
-    return;
+    return true;
   }
   more_ = !outstanding_.is_done();
-  if (more_) return;
+  if (more_) return false;
   const auto order = std::make_shared<Order>(Order{std::move(plan), {}});
   outstanding_.add();  // until all requests have been sent
   alter_configs(order);
   make_topics(order);
   make_partitions(order);
   one_done();
+  return true;
 }
 
 void LinkCoordinator::alter_configs(const OrderPtr& order) {
@@ -73,6 +74,7 @@ void LinkCoordinator::alter_configs(const OrderPtr& order) {
     alter(control::ResourceType::kBroker, "", name, order->texts.emplace_back(to_json(mirror)));
   }
   for (const auto& [name, value] : order->plan.starts) alter(control::ResourceType::kBroker, "", name, value);
+  for (const std::string& name : order->plan.spent) alter(control::ResourceType::kBroker, "", name, {});
   for (const auto& [name, value] : order->plan.notes) alter(control::ResourceType::kBroker, "", name, value);
   for (const auto& change : order->plan.configs)
     alter(control::ResourceType::kTopic, change.topic, change.name, change.value);
@@ -135,7 +137,7 @@ void LinkCoordinator::note(
     const wire::IncrementalAlterConfigsResponse::AlterConfigsResourceResponse& result) {
   if (result.resource_name.empty()) {
     faults_.cluster =
-        fmt::format("the mirror cannot be recorded in the cluster's configuration: {}", why(result));
+        fmt::format("the copy cannot be recorded in the cluster's configuration: {}", why(result));
   } else {
     faults_.settings.emplace(result.resource_name, why(result));
   }

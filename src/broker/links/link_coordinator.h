@@ -23,7 +23,8 @@ class LinkCoordinator {
   // refused something.
   LinkCoordinator(LinkService& service, std::string link, std::function<void()> plan_again);
 
-  void carry_out(link::Plan plan);
+  // Returns false if the controller is still busy with the plan before.
+  bool carry_out(link::Plan plan);
   // Returns the topics here that the controller does not create or extend as the link needs, and why.
   std::map<std::string, std::string> refused() const;
   // Returns the topics whose settings the controller does not accept from the source, and why.

@@ -1,6 +1,7 @@
 #include "links/link_report.h"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "links/links.h"
@@ -30,6 +31,8 @@ void ask_links(LinkService& service, std::function<void(const LinksReport&)> don
 }
 
 namespace {
+
+constexpr size_t kShownWarnings = 10;
 
 // What keeps a link from copying all its topics.
 struct Gaps {
@@ -88,7 +91,9 @@ void LinksReport::conclude() {
     if (link.state != "running") continue;
     gaps[link.name].stopped.insert(link.refused.begin(), link.refused.end());
     std::vector<std::string> reasons = describe(gaps[link.name]);
-    std::ranges::copy(link.idle_flows, std::back_inserter(reasons));
+    std::ranges::copy(link.warnings | std::views::take(kShownWarnings), std::back_inserter(reasons));
+    if (link.warnings.size() > kShownWarnings)
+      reasons.push_back(fmt::format("the brokers' logs have {} more", link.warnings.size() - kShownWarnings));
     if (reasons.empty()) continue;
     link.state = "degraded";
     if (!link.reason.empty()) reasons.push_back(link.reason);
@@ -136,6 +141,8 @@ class LinkParts {
         parts_(parts),
         link_{link.name,         link.state,       link.reason,           link.cluster_id,
               {link.definition}, link.coordinator, link.groups.committed, link.groups.errors} {
+    link_.waived_ms = link.waiver.time_ms;
+    link_.is_waived = link.waiver.covers_source;
     if (to_text(link_).size() > kMostOfText) link_.definition = {};
     size_ = to_text(link_).size();
   }
@@ -169,6 +176,7 @@ std::vector<std::string> to_json(const LinksReport& report, NodeId broker) {
   for (const LinkReport& link : report.links) {
     LinkParts parts(link, broker, all);
     for (const auto& [topic, why] : link.refused) parts.add(&reports::Link::topics, {topic, why});
+    for (const auto& [topic, text] : link.notes) parts.add(&reports::Link::notes, {topic, text});
     for (const auto& [topic, offered] : link.returns)
       parts.add(&reports::Link::returns, to_told(topic, offered));
     for (const CopyReport& copy : report.copies) {

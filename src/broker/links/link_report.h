@@ -10,6 +10,7 @@
 
 #include "links/link_service.h"
 #include "tributary/base/metrics.h"
+#include "tributary/link/account.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/reports/links.h"
 
@@ -74,10 +75,12 @@ struct LinkReport {
   std::string cluster_id;  // of the source; empty: it has not answered yet
   std::string definition;  // JSON
   bool coordinator = false;
-  std::vector<std::string> idle_flows;                       // as in link::Plan
+  std::vector<std::string> warnings;                         // as in link::Plan
+  std::multimap<std::string, std::string> notes;             // on topics here; they do not degrade it
   std::map<std::string, std::string> refused;                // topics here that are not copied, and why
   std::map<std::string, Result<link::MirrorTopic>> returns;  // as in link::Plan
   GroupSyncReport groups;
+  link::Waiver waiver;
 };
 
 struct LinksReport {

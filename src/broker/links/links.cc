@@ -48,6 +48,7 @@ void Links::reconfigure(const control::ImagePtr& image) {
           (held.values == values_ ||
            (held.refusal.empty() && have_same_credentials(*held.values, *values_, held.credentials)));
       if (!is_current) define(name, text, held);
+      held.waiver = link::read_waiver(name, defaults);
     }
     tell_shards(wanted);
   }
@@ -142,16 +143,22 @@ void Links::tell_shards(const std::map<std::string, std::string>& definitions) c
   const auto topics = std::make_shared<link::GatheredTopics>();
   std::set<std::string> names;
   std::map<std::string, link::GatheredTopics> by_link;
+  const auto expected = std::make_shared<ExpectedLinks>();
   for (const auto& [name, text] : definitions) {
     names.insert(name);
-    const auto link = parse(name, text);
+    auto link = parse(name, text);
     if (link) topics->add(*link);
     if (link && has_schemas_flow(*link)) by_link[name].add(*link);
+    if (links_.at(name).waiver.covers_source) continue;
+    link::GatheredTopics& endless = (*expected)[name];
+    if (!link) continue;
+    std::erase_if(link->flows, [](const link::FlowDefinition& flow) { return flow.end || flow.replay; });
+    endless.add(*link);
   }
   service_.schemas.set_gathered(std::move(by_link));
   for (auto& shard : node_.shards) {
-    shard->post([&shard = *shard, topics, names] {
-      shard.links().set_gathered(topics);
+    shard->post([&shard = *shard, topics, expected, names] {
+      shard.links().set_gathered(topics, expected);
       shard.links().keep_counts_of(names);
     });
   }
@@ -163,19 +170,29 @@ void Links::request_metadata_refresh(const std::string& link) {
   if (at != links_.end() && at->second.agent) at->second.agent->request_metadata_refresh();
 }
 
+void Links::record_gap(const link::AccountName& name, int32_t partition, const link::OffsetSpan& gap) {
+  node_.control.assert_owner();
+  const auto at = links_.find(name.link);
+  if (at != links_.end() && at->second.agent) at->second.agent->gaps().record(gaps_key(name, partition), gap);
+}
+
 void Links::plan_again() {
   for (auto& [name, held] : links_) {
     if (held.agent) held.agent->plan_soon();
   }
 }
 
-Links::Limit Links::limit_of(const std::string& link, const link::GroupOffset& offset) const {
+Links::Limit Links::limit_of(const std::string& link, link::GroupOffset& offset) const {
   const control::TopicPtr topic = image_->find_topic(offset.feed().into);
   Limit limit;
   for (const auto& [name, held] : links_) {
     if (name == link || !topic || !held.groups || !held.groups->match(offset.group) ||
         !held.gathered.contains(topic->name))
       continue;
+    if (held.waiver.covers_source) {
+      offset.read.emplace(link::linked_cluster(name, *image_), "");
+      continue;
+    }
     limit.offset = std::min(limit.offset, held.agent ? held.agent->group_offsets().limit_for(offset) : -1);
     if (limit.offset < 0) return {-1, name};
   }
@@ -194,6 +211,7 @@ std::vector<LinkReport> Links::report() const {
     }
     report.name = name;
     report.definition = held.text;
+    report.waiver = held.waiver;
     report.groups.committed += held.group_offsets;
     report.groups.errors += held.group_errors;
   }

@@ -23,6 +23,8 @@ class Links {
   void reconfigure(const control::ImagePtr& image);
   // A shard has noticed that the source of `link` has changed.
   void request_metadata_refresh(const std::string& link);
+  // A mirror that is led here wants to skip offsets of its source.
+  void record_gap(const link::AccountName& name, int32_t partition, const link::OffsetSpan& gap);
   void plan_again();  // the hold has changed
   std::vector<LinkReport> report() const;
 
@@ -31,7 +33,7 @@ class Links {
     Offset offset = INT64_MAX;
     std::string_view unknown_link = {};
   };
-  Limit limit_of(const std::string& link, const link::GroupOffset& offset) const;
+  Limit limit_of(const std::string& link, link::GroupOffset& offset) const;
 
  private:
   struct Held {
@@ -41,7 +43,8 @@ class Links {
     std::unique_ptr<LinkAgent> agent;              // null: paused or refused
     std::string refusal;                           // what is wrong with the definition
     link::GatheredTopics gathered = {};
-    std::optional<NamePatterns> groups = {};       // null: it copies no offsets
+    std::optional<NamePatterns> groups = {};  // null: it copies no offsets
+    link::Waiver waiver = {};
     uint64_t group_offsets = 0, group_errors = 0;  // of its earlier agents
   };
 

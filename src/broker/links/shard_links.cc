@@ -11,6 +11,7 @@ namespace tributary::broker {
 namespace {
 constexpr int64_t kDoubtEveryMs = 100;
 constexpr int64_t kLongTransactionMs = 5'000;
+constexpr std::chrono::seconds kRetryTakenSource{30};
 
 void log_transitions(link::SourceTarget& target, const std::string& link, const link::Feed& feed,
                      const replica::Partition& partition) {
@@ -112,21 +113,22 @@ void ShardLink::check_invariants() const {
   }
 }
 
-template <typename Visit>
-void ShardLink::for_each(const replica::Partition& partition, Visit visit) {
+std::vector<ShardLink::Copy*> ShardLink::copies_into(const replica::Partition& partition) const {
+  std::vector<Copy*> copies;
   const Uuid& topic = partition.topic_id();
   const int32_t index = partition.name().partition;
   for (auto at = copies_.lower_bound({topic, index, {}, {}, INT32_MIN});
        at != copies_.end() && std::get<0>(at->first) == topic && std::get<1>(at->first) == index; ++at)
-    visit(*at->second);
+    copies.push_back(at->second.get());
+  return copies;
 }
 
 void ShardLink::begin(replica::Partition& partition) {
-  for_each(partition, [&](Copy& copy) { begin(copy, partition); });
+  for (Copy* copy : copies_into(partition)) begin(*copy, partition);
 }
 
 void ShardLink::end(const replica::Partition& partition) {
-  for_each(partition, [&](Copy& copy) { end(copy); });
+  for (Copy* copy : copies_into(partition)) end(*copy);
 }
 
 // The plan may be outdated: this shard may already know that the topic is no longer copied.
@@ -155,7 +157,10 @@ SourceFetch& ShardLink::lane_of(Copy& copy, const link::ReadRoute& route, bool i
                         shard_.node().shards.size();
   const SourceIsolation isolation = copy.mirror ? SourceIsolation::kAll : SourceIsolation::kCommitted;
   const link::FlowDefinition& flow = work_->link->flows[copy.feed.flow];
-  const SourceFetch::Way way{route.broker, route.tells_rack, isolation, flow.filter, flow.archive, is_behind};
+  // The source applies the filter as it stands. Which of the tombstones count is decided here.
+  const std::string filter =
+      copy.feed.keeps_tombstones ? fmt::format("({}) or not value exists", flow.filter) : flow.filter;
+  const SourceFetch::Way way{route.broker, route.tells_rack, isolation, filter, flow.archive, is_behind};
   for (size_t number = spread % connections;; number += connections) {
     auto& lane = lanes_[{way, number}];
     if (!lane) lane = std::make_unique<SourceFetch>(shard_, *this, way);
@@ -170,8 +175,18 @@ void ShardLink::mirror(Copy& copy) {
   copy.mirror = std::make_unique<link::MirrorPartition>(
       *copy.partition, copy.feed.start, flow.lost, copy.feed.leader_epoch(), copy.mirrored,
       link::MirrorTerms{copy.feed.shifts, copy.feed.has_own_retention});
+  copy.mirror->record_gap = [this, &copy](const link::OffsetSpan& gap) { return record_gap(copy, gap); };
   log_transitions(*copy.mirror, work_->link->name, copy.feed, *copy.partition);
   lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, *copy.mirror);
+}
+
+// When the gap is stored, the copy gets a new feed and begins again.
+bool ShardLink::record_gap(const Copy& copy, const link::OffsetSpan& gap) {
+  if (copy.feed.gaps.contains(gap)) return true;
+  const link::AccountName name{work_->link->name, copy.partition->name().topic, copy.feed.topic};
+  net::post(shard_.node().control, [&service = shard_.links().service(), name, index = copy.feed.partition,
+                                    gap] { service.agents->record_gap(name, index, gap); });
+  return false;
 }
 
 void ShardLink::gather(Copy& copy) {
@@ -182,7 +197,8 @@ void ShardLink::gather(Copy& copy) {
     copy.source = &source;
     log_transitions(source, work_->link->name, copy.feed, *copy.partition);
     source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch(),
-                 copy.feed.ancestors, work_->source_schemas.get(), copy.feed.keeps_producers});
+                 copy.feed.ancestors, work_->source_schemas.get(), copy.feed.keeps_producers,
+                 copy.feed.keeps_tombstones});
     lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, source, gathering);
   };
   const auto set_back = [&copy](const std::string& why) {
@@ -192,10 +208,13 @@ void ShardLink::gather(Copy& copy) {
       gathering.add(copy.source_key, work_->gathers[copy.feed.flow], copy.gathered, {begin, set_back});
   if (added) return;
   spdlog::error("link {}: {}", work_->link->name, added.error().message);
+  copy.obstacle = added.error().message;
   copy.partition = nullptr;
+  retry_after(kRetryTakenSource);
 }
 
 void ShardLink::end(Copy& copy) {
+  copy.obstacle.clear();
   if (copy.partition == nullptr) return;
   if (copy.lane != nullptr) {
     copy.lane->remove(copy.feed);
@@ -221,12 +240,11 @@ void ShardLink::retry() {
   retry_timer_ = {};
   for (auto& [key, copy] : copies_) {
     const link::SourceTarget* target = copy->target();
-    if (target == nullptr || target->has_diverged ||
-        target->begin().kind != replica::FetchAction::Kind::kStop)
-      continue;
-    replica::Partition& partition = *copy->partition;
+    const bool has_stopped = target != nullptr && !target->has_diverged &&
+                             target->begin().kind == replica::FetchAction::Kind::kStop;
+    if (!has_stopped && copy->obstacle.empty()) continue;
     end(*copy);
-    begin(*copy, partition);
+    begin(*copy, *shard_.find_partition(copy->feed.into, copy->feed.into_partition));
   }
 }
 
@@ -243,8 +261,8 @@ void ShardLink::drop_if_empty(SourceFetch& lane) {
   if (lane.empty()) std::erase_if(lanes_, [&](const auto& known) { return known.second.get() == &lane; });
 }
 
-// Reports a copy whose partition is led here, but is in a log directory that has failed.
-CopyReport ShardLink::report_offline(const Copy& copy) const {
+// Reports a copy whose partition is led here, but cannot take it.
+CopyReport ShardLink::report_unbegun(const Copy& copy, std::string_view state, std::string reason) const {
   CopyReport report;
   const control::TopicPtr topic = shard_.image()->find_topic(copy.feed.into);
   report.link = work_->link->name;
@@ -254,8 +272,8 @@ CopyReport ShardLink::report_offline(const Copy& copy) const {
   report.source_topic = copy.feed.topic;
   report.source_partition = copy.feed.partition;
   report.gathers = work_->gathers[copy.feed.flow] != nullptr;
-  report.state = kStalled;
-  report.reason = "the log directory of the partition has failed on this broker";
+  report.state = state;
+  report.reason = std::move(reason);
   return report;
 }
 
@@ -316,8 +334,11 @@ void ShardLink::report(std::vector<CopyReport>& copies) const {
     const link::Feed& feed = copy->feed;
     if (copy->partition != nullptr) {
       copies.push_back(report_of(*copy));
+    } else if (!copy->obstacle.empty()) {
+      copies.push_back(report_unbegun(*copy, "failed", copy->obstacle));
     } else if (shard_.why_absent(feed.into, feed.into_partition) == wire::ErrorCode::kKafkaStorageError) {
-      copies.push_back(report_offline(*copy));
+      copies.push_back(
+          report_unbegun(*copy, kStalled, "the log directory of the partition has failed on this broker"));
     }
   }
 }
@@ -376,8 +397,10 @@ void ShardLinks::keep_counts_of(const std::set<std::string>& links) {
   std::erase_if(earlier_counts_, [&](const auto& one) { return !links.contains(std::get<0>(one.first)); });
 }
 
-void ShardLinks::set_gathered(std::shared_ptr<const link::GatheredTopics> topics) {
+void ShardLinks::set_gathered(std::shared_ptr<const link::GatheredTopics> topics,
+                              std::shared_ptr<const ExpectedLinks> expected) {
   shard_.assert_owner();
+  expected_ = std::move(expected);
   gathered_ = std::move(topics);
   shard_.for_each_partition([this](replica::Partition& partition) { keep_positions(partition); });
 }

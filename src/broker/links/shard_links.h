@@ -30,9 +30,23 @@ struct LinkWork {
   std::map<NodeId, link::SourceBroker> brokers;
   bool topic_ids = true;  // all topics of the source have ids
   std::vector<link::Feed> feeds;
+  using Targets = std::map<std::string, link::Target>;
+  std::shared_ptr<const Targets> targets;
+  std::string fault;  // why the source may have topics that the plan does not know
   bool operator==(const LinkWork&) const = default;
 };
 using LinkWorkPtr = std::shared_ptr<const LinkWork>;
+
+// The links that hourly files wait for, by name, and the topics that they may gather into without an end.
+using ExpectedLinks = std::map<std::string, link::GatheredTopics>;
+
+// Up to which time a partition has all records that its sources had.
+struct SourcesComplete {
+  TimestampMs until = INT64_MAX;  // INT64_MAX: it has no source; 0: not known
+  std::string waits_for = {};     // the source that is furthest behind
+
+  void limit(TimestampMs time, const std::string& link, std::string_view why);
+};
 
 // The gathered partitions of a shard. All sources of a partition share one object.
 class Gatherings {
@@ -70,6 +84,8 @@ class ShardLink {
   // Returns false if the log has to be searched. `searched` is called afterwards, unless the partition is
   // removed before.
   bool translate(link::SourceOffset& offset, std::function<void()> searched);
+  void find_unread(link::GroupOffset& offset);  // in a gathered partition
+  void limit_by_sources(const replica::Partition& partition, SourcesComplete& complete);
 
   void report(std::vector<CopyReport>& copies) const;
   void add_counts(CountsByFlow& counts) const;  // also of the partitions that are not led here now
@@ -99,17 +115,18 @@ class ShardLink {
     link::GatherSource* source = nullptr;  // of the partition's gathering
     mutable Offset done_end = -1;          // of the log here, when a report first found the source done
     SourceFetch* lane = nullptr;           // null until the position in the source is known
+    std::string obstacle;                  // why it cannot begin, although its partition is led here
 
     link::SourceTarget* target() const {
       return mirror ? static_cast<link::SourceTarget*>(mirror.get()) : source;
     }
   };
   static Key key_of(const link::Feed& feed);
-  template <typename Visit>
-  void for_each(const replica::Partition& partition, Visit visit);
+  std::vector<Copy*> copies_into(const replica::Partition& partition) const;
 
   void begin(Copy& copy, replica::Partition& partition);
   void mirror(Copy& copy);
+  bool record_gap(const Copy& copy, const link::OffsetSpan& gap);
   void gather(Copy& copy);
   void end(Copy& copy);
   void retry();
@@ -117,7 +134,8 @@ class ShardLink {
   void add_counts(const Copy& copy, CountsByFlow& counts) const;
   CopyReport report_of(const Copy& copy) const;
   bool is_committed(const Copy& copy) const;
-  CopyReport report_offline(const Copy& copy) const;
+  TimestampMs complete_until(const Copy& copy);
+  CopyReport report_unbegun(const Copy& copy, std::string_view state, std::string reason) const;
   link::ReadRoute first_route(const link::Feed& feed) const;
   SourceFetch& lane_of(Copy& copy, const link::ReadRoute& route, bool is_behind = false);
   void drop_if_empty(SourceFetch& lane);
@@ -142,7 +160,9 @@ class ShardLinks final : public ShardPart {
   // Null: the link no longer exists.
   void set(const std::string& name, LinkWorkPtr work);
   // Sets the gathered topics according to the definitions of all links.
-  void set_gathered(std::shared_ptr<const link::GatheredTopics> topics);
+  void set_gathered(std::shared_ptr<const link::GatheredTopics> topics,
+                    std::shared_ptr<const ExpectedLinks> expected);
+  SourcesComplete sources_complete(const replica::Partition& partition);  // it must be led here
   void on_added(replica::Partition& partition) override;
   void on_role(replica::Partition& partition) override;
   void on_config(replica::Partition& partition) override;
@@ -192,6 +212,7 @@ class ShardLinks final : public ShardPart {
   std::map<std::string, ShardLink> links_;
   std::map<std::pair<Uuid, int32_t>, Restored> restored_;
   std::shared_ptr<const link::GatheredTopics> gathered_ = std::make_shared<const link::GatheredTopics>();
+  std::shared_ptr<const ExpectedLinks> expected_;  // null until the definitions are read
   std::shared_ptr<const link::MirrorTopics> mirrors_ = std::make_shared<const link::MirrorTopics>();
 };
 

@@ -15,10 +15,11 @@ using wire::ErrorCode;
 
 namespace {
 
-constexpr int64_t kDetailsTimeoutMs = 30'000;
+constexpr int64_t kDetailsTimeoutMs = 30'000, kStartsTimeoutMs = 5'000;
+constexpr int16_t kCreatesNoTopics = 4;  // the first version of Metadata that can say so
 constexpr size_t kMostTopicsAtOnce = 1000;
 constexpr int8_t kOfTheTopicItself = 1;  // DYNAMIC_TOPIC_CONFIG
-constexpr int64_t kLatest = -1;
+constexpr int64_t kLatest = -1, kEarliest = -2;
 
 using DescribedConfig = wire::DescribeConfigsResponse::DescribeConfigsResourceResult;
 
@@ -47,6 +48,10 @@ void take_note(std::string_view name, std::string_view value, link::SourceCatalo
   }
 }
 
+std::optional<std::vector<Offset>>& offsets_at(int64_t timestamp, link::SourceTopic& topic) {
+  return timestamp == kLatest ? topic.ends : topic.starts;
+}
+
 // Removes some topics from the end of the list, and returns them.
 std::vector<std::string> take_some(std::vector<std::string>& topics) {
   const auto from = topics.end() - static_cast<ptrdiff_t>(std::min(topics.size(), kMostTopicsAtOnce));
@@ -64,14 +69,17 @@ void SourceDetails::ask(link::SourceCatalog& source, const Endpoint& any, Wanted
   wanted_ = std::move(wanted);
   done_ = std::move(done);
   fault_.clear();
-  sort_by_leader();
+  offsets_.clear();
+  sort_by_leader(wanted_.ends, kLatest);
+  sort_by_leader(wanted_.starts, kEarliest);
   resume();
 }
 
 void SourceDetails::resume() {
   if (!wanted_.configs.empty()) return ask_configs();
   if (!wanted_.mirrors.empty()) return ask_mirrors();
-  if (!ends_.empty()) return ask_ends();
+  if (!wanted_.absent.empty()) return ask_absent();
+  if (!offsets_.empty()) return ask_offsets();
   std::exchange(done_, nullptr)(true);
 }
 
@@ -162,44 +170,67 @@ void SourceDetails::take_mirrors(const wire::DescribeConfigsResponse* answer) {
   resume();
 }
 
-void SourceDetails::sort_by_leader() {
-  ends_.clear();
-  for (const std::string& name : std::exchange(wanted_.ends, {})) {
+// A request for all topics leaves out those that the user may not see. One by name says so.
+void SourceDetails::ask_absent() {
+  names_ = take_some(wanted_.absent);
+  metadata_request_.allow_auto_topic_creation = false;
+  auto& topics = metadata_request_.topics.emplace();
+  for (const std::string& name : names_) topics.emplace_back().name = name;
+  channel_->call<wire::MetadataResponse>(
+      any_, metadata_request_, kDetailsTimeoutMs,
+      while_alive_([this](const wire::MetadataResponse* answer) { take_absent(answer); }), kCreatesNoTopics);
+}
+
+void SourceDetails::take_absent(const wire::MetadataResponse* answer) {
+  if (answer == nullptr) return give_up();
+  for (const auto& topic : answer->topics) {
+    const bool is_hidden = topic.error_code == ErrorCode::kTopicAuthorizationFailed;
+    if (topic.name && (is_hidden || topic.error_code == ErrorCode::kUnknownTopicOrPartition))
+      source_->absent.emplace(*topic.name, is_hidden ? link::Absence::kHidden : link::Absence::kDeleted);
+  }
+  resume();
+}
+
+void SourceDetails::sort_by_leader(const std::set<std::string>& topics, int64_t timestamp) {
+  for (const std::string& name : topics) {
     const auto topic = source_->topics.find(name);
-    topic->second.ends.emplace(topic->second.partitions.size(), -1);
+    offsets_at(timestamp, topic->second).emplace(topic->second.partitions.size(), -1);
     for (size_t i = 0; i < topic->second.partitions.size(); ++i) {
       const NodeId leader = topic->second.partitions[i].leader;
       if (!source_->brokers.contains(leader)) continue;
-      wire::ListOffsetsRequest& request = ends_[leader];
+      wire::ListOffsetsRequest& request = offsets_[{timestamp, leader}];
       request.replica_id = -1;
       request.timeout_ms = kDetailsTimeoutMs;
       if (request.topics.empty() || request.topics.back().name != name)
         request.topics.emplace_back().name = topic->first;
-      request.topics.back().partitions.push_back({static_cast<int32_t>(i), -1, kLatest, {}});
+      request.topics.back().partitions.push_back({static_cast<int32_t>(i), -1, timestamp, {}});
     }
   }
 }
 
-void SourceDetails::ask_ends() {
-  const auto& [leader, request] = *ends_.begin();
-  const link::SourceBroker& broker = source_->brokers.at(leader);
+// A leader that hangs keeps the others waiting, and the log starts can be requested again.
+void SourceDetails::ask_offsets() {
+  const auto& [key, request] = *offsets_.begin();
+  const link::SourceBroker& broker = source_->brokers.at(key.second);
   channel_->call<wire::ListOffsetsResponse>(
-      {"", broker.host, broker.port}, request, kDetailsTimeoutMs,
-      while_alive_([this](const wire::ListOffsetsResponse* answer) { take_ends(answer); }));
+      {"", broker.host, broker.port}, request, key.first == kLatest ? kDetailsTimeoutMs : kStartsTimeoutMs,
+      while_alive_([this](const wire::ListOffsetsResponse* answer) { take_offsets(answer); }));
 }
 
-void SourceDetails::take_ends(const wire::ListOffsetsResponse* answer) {
-  if (answer == nullptr) fault_ = channel_->fault();
+void SourceDetails::take_offsets(const wire::ListOffsetsResponse* answer) {
+  const int64_t timestamp = offsets_.begin()->first.first;
+  if (answer == nullptr && timestamp == kLatest) fault_ = channel_->fault();
   for (size_t i = 0; answer != nullptr && i < answer->topics.size(); ++i) {
     const auto topic = source_->topics.find(answer->topics[i].name);
-    if (topic == source_->topics.end() || !topic->second.ends) continue;
+    if (topic == source_->topics.end()) continue;
+    auto& offsets = offsets_at(timestamp, topic->second);
     for (const auto& part : answer->topics[i].partitions) {
       const auto index = static_cast<size_t>(part.partition_index);
-      if (part.error_code == ErrorCode::kNone && index < topic->second.ends->size())
-        (*topic->second.ends)[index] = part.offset;
+      if (part.error_code == ErrorCode::kNone && offsets && index < offsets->size())
+        (*offsets)[index] = part.offset;
     }
   }
-  ends_.erase(ends_.begin());
+  offsets_.erase(offsets_.begin());
   resume();
 }
 

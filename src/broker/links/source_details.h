@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include "tributary/net/while_alive.h"
 #include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/messages/list_offsets.h"
+#include "tributary/wire/messages/metadata.h"
 
 namespace tributary::broker {
 
@@ -21,7 +23,8 @@ class SourceDetails {
   struct Wanted {
     std::vector<std::string> configs;
     std::vector<std::string> mirrors;  // to find out whether they are mirrors there
-    std::vector<std::string> ends;
+    std::set<std::string> ends = {}, starts = {};
+    std::vector<std::string> absent = {};  // to find out why the source does not list them
   };
 
   explicit SourceDetails(std::shared_ptr<net::PeerChannel> channel) : channel_(std::move(channel)) {}
@@ -39,9 +42,11 @@ class SourceDetails {
   void take_configs(const wire::DescribeConfigsResponse* answer);
   void ask_mirrors();
   void take_mirrors(const wire::DescribeConfigsResponse* answer);
-  void sort_by_leader();
-  void ask_ends();
-  void take_ends(const wire::ListOffsetsResponse* answer);
+  void ask_absent();
+  void take_absent(const wire::MetadataResponse* answer);
+  void sort_by_leader(const std::set<std::string>& topics, int64_t timestamp);
+  void ask_offsets();
+  void take_offsets(const wire::ListOffsetsResponse* answer);
 
   std::shared_ptr<net::PeerChannel> channel_;
   link::SourceCatalog* source_ = nullptr;
@@ -49,7 +54,9 @@ class SourceDetails {
   Wanted wanted_;  // still to be requested
   std::function<void(bool)> done_;
   std::string fault_;
-  std::map<NodeId, wire::ListOffsetsRequest> ends_;  // the first one is in progress
+  // By timestamp and leader. The first one is in progress.
+  std::map<std::pair<int64_t, NodeId>, wire::ListOffsetsRequest> offsets_;
+  wire::MetadataRequest metadata_request_;
   wire::DescribeConfigsRequest request_;
   std::vector<std::string> names_;  // the request points into them
   net::WhileAlive while_alive_;

@@ -104,6 +104,7 @@ void SourceFetch::remove(const link::Feed& feed) {
 void SourceFetch::hand_over(const link::Feed& feed, Partition& partition, SourceFetch& to) {
   const Key key = key_of(feed);
   const auto copy = to.copies_.insert(copies_.extract(key)).position;
+  copy->second.caught_up.note_fault();  // the other lane's responses do not cover it yet
   PeerFetch::remove(key);
   to.PeerFetch::add(key, feed.topic, partition, copy->second.first_target());
 }
@@ -115,9 +116,15 @@ int64_t SourceFetch::lag_ms(const link::Feed& feed) const {
   return std::max({copies_.at(key_of(feed)).lag.milliseconds(now_ms()), unheard, int64_t{0}});
 }
 
+std::optional<int64_t> SourceFetch::complete_until(const link::Feed& feed, Offset written_end,
+                                                   Offset committed_end) {
+  Copy& copy = copies_.at(key_of(feed));
+  return copy.caught_up.complete_until({copy.target->next(), answered_ms(), written_end, committed_end});
+}
+
 void SourceFetch::set_back(const link::Feed& feed, const std::string& why) {
   const Key key = key_of(feed);
-  copies_.at(key).stall.note_fault(why, now_ms());
+  copies_.at(key).note_fault(why, now_ms());
   back_off(key);
 }
 
@@ -144,11 +151,13 @@ void SourceFetch::fetched(const Key& key, Partition& partition,
   hold_back(bytes);
   if (part.error_code == ErrorCode::kNone) {
     copy.lag.note(copy.target->source_end(), copy.target->next(), now_ms());
+    copy.caught_up.note_answer(part.high_watermark, copy.target->next(), now_ms());
     copy.stall.note_answer(now_ms());
     stall_.note_answer(now_ms());
     find_lane(key, copy, bytes);
   } else {
     copy.lag.note_refusal(now_ms());
+    copy.caught_up.note_fault();
   }
   find_route(key, copy, part);
   if (copy.gathering != nullptr) return copy.gathering->flush_soon();
@@ -210,7 +219,7 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
     case Kind::kDone:
       return;
     default:
-      copies_.at(key).stall.note_fault(action.why, now_ms());
+      copies_.at(key).note_fault(action.why, now_ms());
       link_.retry_after(kRetryStopped);
       spdlog::error("link {}: stopped copying {}-{}: {}", link_.work().link->name, partition.name().topic,
                     partition.name().partition, action.why);
@@ -278,13 +287,16 @@ void SourceFetch::write_dead_letters(const Key& key, Partition& partition) {
 void SourceFetch::say(const std::string& what) {
   link_.request_metadata_refresh();
   stall_.note_fault(what, now_ms());
-  for (auto& [key, copy] : copies_) go_back_to_leader(key, copy);
+  for (auto& [key, copy] : copies_) {
+    copy.caught_up.note_fault();
+    go_back_to_leader(key, copy);
+  }
   PeerFetch::say(what);
 }
 
 void SourceFetch::say(const Key& key, const std::string& what) {
   link_.request_metadata_refresh();
-  copies_.at(key).stall.note_fault(what, now_ms());
+  copies_.at(key).note_fault(what, now_ms());
   PeerFetch::say(key, what);
 }
 

@@ -10,6 +10,7 @@
 #include "links/topic_writer.h"
 #include "replication/peer_fetch.h"
 #include "tributary/link/backlog.h"
+#include "tributary/link/caught_up.h"
 #include "tributary/link/mirror.h"
 #include "tributary/link/plan.h"
 #include "tributary/link/read_route.h"
@@ -50,6 +51,8 @@ class SourceFetch final : public PeerFetch {
   // Returns how long the copy has been behind: at least since the source's last response, apart from the time
   // that a fetch may wait.
   int64_t lag_ms(const link::Feed& feed) const;
+  // See link::CaughtUp.
+  std::optional<int64_t> complete_until(const link::Feed& feed, Offset written_end, Offset committed_end);
   // The fetched records could not be written.
   void set_back(const link::Feed& feed, const std::string& why);
   // Returns why there is no progress in spite of retries, or an empty text if there is.
@@ -65,12 +68,17 @@ class SourceFetch final : public PeerFetch {
     Gathering* gathering = nullptr;
     std::string dead_letters = {};  // the topic for them
     link::SourceLag lag = {};
+    link::CaughtUp caught_up = {};
     link::Backlog backlog{0};
     link::ReadRouter router = {};
     link::Stall stall = {};
     std::optional<Intake> intake = {};      // set by add(); a Gathering counts for itself
     std::unique_ptr<SchemaGate> gate = {};  // null if the records need not wait for schemas
 
+    void note_fault(const std::string& why, int64_t now_ms) {
+      stall.note_fault(why, now_ms);
+      caught_up.note_fault();
+    }
     replica::FetchTarget& first_target() const {
       return gate ? *gate : static_cast<replica::FetchTarget&>(*target);
     }

@@ -72,10 +72,15 @@ void SourceWatch::want_configs(bool wanted) {
   request_metadata_refresh();
 }
 
-void SourceWatch::want_ends(std::set<std::string> topics) {
-  if (ends_wanted_ == topics) return;
-  ends_wanted_ = std::move(topics);
-  if (!ends_wanted_.empty()) request_metadata_refresh();
+void SourceWatch::want_details(Details wanted) {
+  const bool wants_more = !std::ranges::includes(wanted_.ends, wanted.ends) ||
+                          !std::ranges::includes(wanted_.starts, wanted.starts) ||
+                          !std::ranges::includes(wanted_.absent, wanted.absent);
+  wanted_ = std::move(wanted);
+  if (!wants_more) return;
+  rest_ = kShortestRest;
+  wants_more_ = true;
+  request_metadata_refresh();
 }
 
 void SourceWatch::look_in(milliseconds wait) {
@@ -107,6 +112,9 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
   const bool all = steady_clock::now() >= details_due_ || !next_.hold.value_or("").empty();
   if (all) details_due_ = steady_clock::now() + kDetailsEvery;
   SourceDetails::Wanted wanted;
+  wants_more_ = false;
+  std::ranges::copy_if(wanted_.absent, std::back_inserter(wanted.absent),
+                       [this](const std::string& topic) { return !next_.topics.contains(topic); });
   for (const link::ChosenTopic& chosen : topics_) {
     link::SourceTopic& topic = next_.topics.at(chosen.topic);
     const link::SourceTopic* known = known_of(chosen.topic, topic.id);
@@ -121,7 +129,8 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
     if (configs_wanted_ && (all || !topic.configs)) wanted.configs.push_back(chosen.topic);
     if (all || known == nullptr || topic.mirror || topics_.size() <= kFewTopics)
       wanted.mirrors.push_back(chosen.topic);
-    if (ends_wanted_.contains(chosen.topic) && !topic.ends) wanted.ends.push_back(chosen.topic);
+    if (wanted_.ends.contains(chosen.topic) && !topic.ends) wanted.ends.insert(chosen.topic);
+    if (wanted_.starts.contains(chosen.topic)) wanted.starts.insert(chosen.topic);
   }
   if (topics_.empty()) next_.hold.reset();  // it is asked for with the topics
   details_->ask(next_, address(), std::move(wanted), [this](bool all_answered) {
@@ -139,6 +148,8 @@ const link::SourceTopic* SourceWatch::known_of(const std::string& topic, const U
 
 void SourceWatch::finish(bool answered) {
   looking_ = false;
+  answers_ += answered;
+  const bool has_news = fault_ != fault_said_ || (answered && tells_each_answer_);
   if (fault_ != fault_said_)
     fault_.empty() ? spdlog::info("link {}: the source answers again", link_->name)
                    : spdlog::warn("link {}: {}", link_->name, fault_);
@@ -149,11 +160,12 @@ void SourceWatch::finish(bool answered) {
   if (answered && in_vain) ++turn_;  // another broker may know more
   rest_ = in_vain ? std::min(2 * rest_, refresh) : kShortestRest;
   const bool is_held = answered && !next_.hold.value_or("").empty();
-  look_in(!answered ? rest_ : is_held ? std::min(refresh, kWhileHeld) : refresh);
-  if (!changed) return;
-  catalog_ = std::make_shared<const link::SourceCatalog>(std::move(next_));
-  addresses_ = addresses_of(*link_, catalog_.get());
-  changed_();
+  look_in(!answered || wants_more_ ? rest_ : is_held ? std::min(refresh, kWhileHeld) : refresh);
+  if (changed) {
+    catalog_ = std::make_shared<const link::SourceCatalog>(std::move(next_));
+    addresses_ = addresses_of(*link_, catalog_.get());
+  }
+  if (changed || has_news) changed_();
 }
 
 }  // namespace tributary::broker

@@ -19,7 +19,7 @@ namespace tributary::broker {
 
 class SourceWatch {
  public:
-  // `changed` is called each time the source has changed.
+  // `changed` is called each time the source has changed, begins to fail or answers again.
   SourceWatch(const net::Peers& source, std::shared_ptr<const link::LinkDefinition> link,
               std::function<void()> changed);
   ~SourceWatch();
@@ -32,8 +32,14 @@ class SourceWatch {
   // Somebody has noticed a change at the source. Asks it soon, but waits longer after each false alarm.
   void request_metadata_refresh();
   void want_configs(bool wanted);
-  // Requests the end offsets of these topics once.
-  void want_ends(std::set<std::string> topics);
+  // The topics whose end offsets are requested once, those whose log starts are requested each time, and
+  // those that are requested by name if the source does not list them.
+  struct Details {
+    std::set<std::string> ends = {}, starts = {}, absent = {};
+  };
+  void want_details(Details wanted);
+  uint64_t answers() const { return answers_; }  // how often the source has answered all requests
+  void tell_each_answer(bool wanted) { tells_each_answer_ = wanted; }  // by calling `changed`
 
  private:
   void look();
@@ -62,7 +68,10 @@ class SourceWatch {
   link::SourceCatalog next_;  // while it is being read
   std::optional<SourceDetails> details_;
   bool configs_wanted_ = false;
-  std::set<std::string> ends_wanted_;
+  Details wanted_;
+  bool wants_more_ = false;  // than the last check has requested
+  uint64_t answers_ = 0;
+  bool tells_each_answer_ = false;
   std::chrono::steady_clock::time_point details_due_;  // when known details are requested again
   wire::MetadataRequest metadata_request_;
   net::WhileAlive while_alive_;

@@ -21,6 +21,9 @@ void translate_offsets(LinkService& service, const std::string& link, Offsets of
     auto& part = parts[service.node.shard_of(offset.feed().into, offset.feed().into_partition)];
     if (!part) part = std::make_shared<OffsetsToTranslate>(OffsetsToTranslate{all, {}});
     for (link::SourceOffset& source : offset.sources) part->mine.push_back(&source);
+    if (!offset.feed().gathers) continue;
+    offset.unread = -1;
+    part->gathered.push_back(&offset);
   }
   for (size_t i = 0; i < parts.size(); ++i) {
     if (!parts[i]) continue;
@@ -37,6 +40,14 @@ void ShardLinks::translate(const std::string& name, const std::shared_ptr<Offset
     left->mine.pop_back();
     if (!link->second.translate(next, [this, name, left] { translate(name, left); })) return;
   }
+  if (link == links_.end()) return;
+  for (link::GroupOffset* offset : left->gathered) link->second.find_unread(*offset);
+}
+
+void ShardLink::find_unread(link::GroupOffset& offset) {
+  const auto at = copies_.find(key_of(offset.feed()));
+  if (at == copies_.end() || at->second->lane == nullptr) return;
+  offset.unread = gatherings_.of(*at->second->partition).first_record_of_others(offset.read);
 }
 
 bool ShardLink::translate(link::SourceOffset& offset, std::function<void()> searched) {

@@ -18,6 +18,7 @@ void translate_offsets(LinkService& service, const std::string& link, std::vecto
 struct OffsetsToTranslate {
   std::shared_ptr<std::vector<link::GroupOffset>> all;
   std::vector<link::SourceOffset*> mine;
+  std::vector<link::GroupOffset*> gathered = {};
 };
 
 }  // namespace tributary::broker

@@ -1,6 +1,7 @@
 #include "security/denied_items.h"
 
 #include "tributary/control/image.h"
+#include "tributary/link/account.h"
 #include "tributary/link/definition.h"
 #include "tributary/link/hold.h"
 #include "tributary/link/mirror_topic.h"
@@ -71,14 +72,11 @@ bool take_by_id(const Access& access, const Uuid& id, wire::DeleteTopicsResponse
 
 // With these, a client makes the brokers connect anywhere, copy any topic into its own, or truncate one.
 bool steers_links(std::string_view name) {
-  constexpr std::string_view kPrefixes[] = {link::kLinkConfigPrefix,
-                                            link::kMirrorConfigPrefix,
-                                            link::kStartConfigPrefix,
-                                            link::kRewindConfigPrefix,
-                                            link::kGatherConfigPrefix,
-                                            link::kLinkedConfigPrefix,
-                                            link::kHoldKey,
-                                            "tributary.audit."};
+  constexpr std::string_view kPrefixes[] = {
+      link::kLinkConfigPrefix,    link::kMirrorConfigPrefix, link::kStartConfigPrefix,
+      link::kRewindConfigPrefix,  link::kGatherConfigPrefix, link::kLinkedConfigPrefix,
+      link::kAccountConfigPrefix, link::kWaiverConfigPrefix, link::kHoldKey,
+      "tributary.audit."};
   return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return name.starts_with(prefix); });
 }
 

@@ -89,6 +89,28 @@ TimestampMs HourlyProgress::complete_hours(TimestampMs since, TimestampMs allowa
   return archived >= since ? std::min(on_time, oldest_waiting) : 0;
 }
 
+// Under load the archive is always behind the newest report, so an older one is kept until it has caught up.
+void CopiedHours::note(const HourlyProgress& progress) {
+  if (progress.copied == INT64_MAX) return;
+  const TimestampMs stored = std::max(progress.archived, progress.complete);
+  const Report newest{progress.copied, progress.told};
+  last_told_ = progress.told;
+  if (waiting_ && waiting_->told <= stored) archived_ = *std::exchange(waiting_, std::nullopt);
+  if (newest.told <= stored) {
+    archived_ = newest;
+  } else if (!waiting_) {
+    waiting_ = newest;
+  }
+}
+
+TimestampMs CopiedHours::complete_hours(const HourlyProgress& progress, TimestampMs since,
+                                        TimestampMs allowance_ms) const {
+  if (progress.copied == INT64_MAX) return progress.complete_hours(std::max(since, last_told_), allowance_ms);
+  const TimestampMs copied = std::min(archived_.copied, progress.copied);
+  if (copied < since) return 0;
+  return std::min(copied - allowance_ms, progress.complete_hours(archived_.told, allowance_ms));
+}
+
 TimestampMs allowance_of(const HourlyTarget& target) {
   return std::max<TimestampMs>(target.grace_ms / 4, 100);
 }
@@ -121,7 +143,8 @@ Result<bool> HourMarks::advance(const HourlyProgress& progress, TimestampMs now)
     TRIBUTARY_ASSIGN(const auto stored, read_marked_until(target_.store, topic_, now));
     marked_until_ = stored.value_or(first_turn_);
   }
-  const TimestampMs complete = progress.complete_hours(since_, allowance_of(target_));
+  copied_.note(progress);
+  const TimestampMs complete = copied_.complete_hours(progress, since_, allowance_of(target_));
   TRIBUTARY_ASSIGN(const bool has_turned,
                    mark_in_turn(std::min(last_ended(now), floor_to_hour(complete, target_.options.zone))));
   if (notes_version_ != progress.notes_version) TRIBUTARY_TRY(read_notes(progress, now));
@@ -163,7 +186,7 @@ Result<bool> HourMarks::mark_noted(const HourlyProgress& progress, TimestampMs n
     const auto [hour, seen] = *at;
     const TimestampMs end = end_of(hour, target_.options.zone);
     if (end > last_ended(now)) break;
-    if (end > progress.complete_hours(std::max(seen, since_), allowance_of(target_))) {
+    if (end > copied_.complete_hours(progress, std::max(seen, since_), allowance_of(target_))) {
       ++at;
       continue;
     }
@@ -187,8 +210,10 @@ Result<bool> DeletedHourlyTopic::advance(const HourlyProgress& successor, Timest
   }
   if (!is_settled) return false;
   if (!unmarked_) TRIBUTARY_TRY(find_unmarked(now));
-  const TimestampMs until = std::min(
-      now - target_.grace_ms, successor.complete_hours(since_ + target_.grace_ms, allowance_of(target_)));
+  copied_.note(successor);
+  const TimestampMs until =
+      std::min(now - target_.grace_ms,
+               copied_.complete_hours(successor, since_ + target_.grace_ms, allowance_of(target_)));
   for (auto& hours = *unmarked_; !hours.empty(); hours.erase(hours.begin())) {
     const TimestampMs end = end_of(*hours.begin(), target_.options.zone);
     if (end > now + kLongestWaitMs) break;  // such timestamps are mistakes

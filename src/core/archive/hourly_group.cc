@@ -16,13 +16,8 @@ namespace {
 
 constexpr std::string_view kDone = ".done";
 
-std::string folder_of(const PartitionAddress& address) {
-  return fmt::format("{}/{}/{}/hourly-{}/", address.cluster_id, address.topic, address.topic_id.to_string(),
-                     address.partition);
-}
-
 std::string key_of(const PartitionAddress& address, Offset from, Offset repeated) {
-  return fmt::format("{}{:019}", folder_of(address), INT64_MAX - from - repeated);
+  return fmt::format("{}{:019}", decisions_folder(address), INT64_MAX - from - repeated);
 }
 
 Result<HourlyDecision> read_decision(ObjectStore& store, const std::string& key) {
@@ -44,8 +39,8 @@ Result<HourlyDecision> read_decision(ObjectStore& store, const std::string& key)
 
 // Visits the decisions from the last one back, until `goes_on` returns false.
 Status walk_back(ObjectStore& store, const PartitionAddress& address,
-                 const std::function<bool(const HourlyDecision&)>& goes_on) {
-  ListRequest request{folder_of(address), "", ""};
+                 const std::function<bool(const HourlyDecision&)>& goes_on, std::string after = {}) {
+  ListRequest request{decisions_folder(address), std::move(after), ""};
   do {
     TRIBUTARY_ASSIGN(Listing part, store.list(request));
     for (const Listing::Object& object : part.objects) {
@@ -167,12 +162,53 @@ Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& ad
   return all;
 }
 
+std::string decisions_folder(const PartitionAddress& address) {
+  return fmt::format("{}/{}/{}/hourly-{}/", address.cluster_id, address.topic, address.topic_id.to_string(),
+                     address.partition);
+}
+
+std::string FilesNote::text() const {
+  std::string text = fmt::format("files-{}-{}-{:08x}-{}", from, until, tag, count);
+  for (const Hour hour : hours)
+    text += fmt::format("-{:04}{:02}{:02}{:02}", hour.year(), hour.month(), hour.day(), hour.hour());
+  return text;
+}
+
+std::optional<FilesNote> FilesNote::parse(std::string_view key) {
+  static const re2::RE2 kName(
+      R"(.*\d\.files-(\d{1,18})-(\d{1,18})-([0-9a-f]{8})-(\d{1,9})((?:-\d{10})*)\.done)");
+  static const re2::RE2 kHour(R"(-(\d{4})(\d\d)(\d\d)(\d\d))");
+  FilesNote note;
+  re2::StringPiece hours;
+  if (!re2::RE2::FullMatch({key.data(), key.size()}, kName, &note.from, &note.until, re2::RE2::Hex(&note.tag),
+                           &note.count, &hours))
+    return std::nullopt;
+  int year = 0, month = 0, day = 0, hour = 0;
+  while (re2::RE2::Consume(&hours, kHour, &year, &month, &day, &hour))
+    note.hours.emplace(year, month, day, hour);
+  return note;
+}
+
+Status note_files(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision,
+                  size_t count, const std::set<Hour>& hours) {
+  if (count == 0) return {};
+  FilesNote note{decision.from, decision.until,
+                 load_be<uint32_t>(address.topic_id.bytes.data()) + static_cast<uint32_t>(decision.repeated),
+                 count};
+  for (const Hour hour : hours) {
+    if (note.hours.size() < FilesNote::kMostHours && hour.year() >= 0 && hour.year() <= 9999)
+      note.hours.insert(hour);
+  }
+  return store.put(
+      fmt::format("{}.{}{}", key_of(address, decision.from, decision.repeated), note.text(), kDone), {});
+}
+
 Status set_done(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision) {
   return store.put(key_of(address, decision.from, decision.repeated) + std::string(kDone), {});
 }
 
 Result<std::optional<HourlyDecision>> last_decision(ObjectStore& store, const PartitionAddress& address) {
-  TRIBUTARY_ASSIGN(const Listing newest, store.list({folder_of(address), "", ""}));
+  TRIBUTARY_ASSIGN(const Listing newest, store.list({decisions_folder(address), "", ""}));
   if (newest.objects.empty()) return std::nullopt;
   const std::string& key = newest.objects[0].key;
   // Without its decision, a note that the files are done cannot say how far they reach.
@@ -182,6 +218,20 @@ Result<std::optional<HourlyDecision>> last_decision(ObjectStore& store, const Pa
   TRIBUTARY_ASSIGN(HourlyDecision decision, read_decision(store, key));
   if (newest.objects.size() > 1 && newest.objects[1].key == key + std::string(kDone)) decision.is_done = true;
   return decision;
+}
+
+Result<std::vector<HourlyDecision>> decisions_with(ObjectStore& store, const PartitionAddress& address,
+                                                   Offset offset) {
+  std::vector<HourlyDecision> found;
+  TRIBUTARY_ASSIGN(const auto last, last_decision(store, address));
+  if (!last) return found;
+  const auto take = [&](const HourlyDecision& decision) {
+    if (!decision.is_inherited && decision.from <= offset && offset < decision.until)
+      found.push_back(decision);
+    return decision.from > offset || decision.repeated > 0;
+  };
+  TRIBUTARY_TRY(walk_back(store, address, take, key_of(address, offset + 1, last->repeated)));
+  return found;
 }
 
 Result<std::optional<HourlyDecision>> last_own_decision(ObjectStore& store, const PartitionAddress& address) {

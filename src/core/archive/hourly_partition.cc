@@ -215,32 +215,83 @@ Status HourlyPartition::write_decided(const HourlyDecision& decision) {
   return write(Timeline::of(stored, decision.epoch), decision);
 }
 
-Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& decision) {
+Status HourlyPartition::make_files(const Timeline& timeline, const HourlyDecision& decision,
+                                   RegisteredColumns& registered,
+                                   const std::function<Status(const HourlyFiles&)>& take) {
   TRIBUTARY_ASSIGN(const SegmentContent content, read_group(target_.store, address_, timeline, decision));
   LogPiece piece{address_.topic,  address_.partition, decision.from,     content.batches,
                  content.aborted, address_.topic_id,  decision.repeated, decision.until};
-  RegisteredColumns registered;
   const bool uses_registry = options_.catalog != nullptr && !options_.values && !piece.batches.empty();
   if (uses_registry) {
     TRIBUTARY_TRY(registered.find(address_.topic, piece.batches, options_));
     TRIBUTARY_TRY(registered.recall(target_.store, address_, options_));
   }
-  std::set<Hour> hours;
   while (!piece.batches.empty()) {
     TRIBUTARY_ASSIGN(const HourlyFiles made,
                      make_hourly_files(piece, options_, uses_registry ? &registered : nullptr));
+    TRIBUTARY_TRY(take(made));
+    piece.first = made.next;
+    piece.batches = batches_from(piece.batches, made.next);
+  }
+  return {};
+}
+
+Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& decision) {
+  RegisteredColumns registered;
+  std::set<Hour> hours;
+  size_t count = 0;
+  TRIBUTARY_TRY(make_files(timeline, decision, registered, [&](const HourlyFiles& made) -> Status {
     for (const HourlyFiles::File& file : made.files) {
       TRIBUTARY_TRY(target_.files.put(target_.folder + file.name, file.content));
       hours.insert(file.hour);
     }
+    count += made.files.size();
     target_.on_files(made);
-    piece.first = made.next;
-    piece.batches = batches_from(piece.batches, made.next);
-  }
+    return {};
+  }));
   if (!registered.warning().empty()) target_.on_untyped(address_, registered.warning());
   TRIBUTARY_TRY(registered.note(target_.store, address_));
   TRIBUTARY_TRY(hours_.note(hours, now_));
+  TRIBUTARY_TRY(note_files(target_.store, address_, decision, count, hours));
   return set_done(target_.store, address_, decision);
+}
+
+// ---- lost files
+
+Result<std::vector<std::string>> HourlyPartition::remake(Offset offset, const std::set<std::string>& wanted) {
+  std::vector<std::string> keys;
+  TRIBUTARY_TRY(remake_own(offset, wanted, keys));
+  TRIBUTARY_ASSIGN(const auto topics, find_predecessors(target_, HourlyTopic::of(address_), std::nullopt));
+  for (const HourlyTopic& topic : topics)
+    TRIBUTARY_TRY(
+        HourlyPartition(target_, topic.partition(address_.partition)).remake_own(offset, wanted, keys));
+  return keys;
+}
+
+// A file with only a part of its rows would hide the loss of the others.
+Status HourlyPartition::remake_own(Offset offset, const std::set<std::string>& wanted,
+                                   std::vector<std::string>& keys) {
+  TRIBUTARY_ASSIGN(const auto decisions, decisions_with(target_.store, address_, offset));
+  options_ = target_.options;
+  TRIBUTARY_ASSIGN(options_.values, target_.schema_of(address_.topic));
+  for (const HourlyDecision& decision : decisions) {
+    TRIBUTARY_ASSIGN(const SegmentListing stored, list_segments(target_.store, address_, decision.list_from));
+    const Timeline timeline = Timeline::of(stored, decision.epoch);
+    for (Offset next = decision.from; next < decision.until; next = timeline.find(next)->until) {
+      if (timeline.find(next) == nullptr || timeline.find(next)->from > next)
+        return fail(Errc::kNotFound,
+                    fmt::format("the archive no longer has offset {} below {}", next, address_.prefix()));
+    }
+    RegisteredColumns registered;
+    TRIBUTARY_TRY(make_files(timeline, decision, registered, [&](const HourlyFiles& made) -> Status {
+      for (const HourlyFiles::File& file : made.files) {
+        const std::string& key = keys.emplace_back(target_.folder + file.name);
+        if (wanted.contains(key)) TRIBUTARY_TRY(target_.files.put(key, file.content));
+      }
+      return {};
+    }));
+  }
+  return {};
 }
 
 // ---- records that a restore has brought back, or that a mirror has copied again

@@ -21,6 +21,7 @@ constexpr std::string_view kDeleted = "deleted-";
 constexpr std::string_view kEpochMark = "epoch-";
 constexpr std::string_view kAbsentMark = "absent-";
 constexpr std::string_view kAcceptedMark = "accepted-";
+constexpr std::string_view kCompactedMark = "compacted-", kAcceptedSuffix = "-accepted";
 constexpr std::string_view kDivergedMark = "diverged-";
 constexpr std::string_view kEndMark = "end-";
 constexpr std::string_view kGapMark = "gap-";
@@ -121,6 +122,11 @@ void SegmentListing::add(std::string_view name, uint64_t size) {
     take_absence(name.substr(kAbsentMark.size()), *this);
   } else if (name.starts_with(kAcceptedMark)) {
     take_range(name.substr(kAcceptedMark.size()), accepted);
+  } else if (name.starts_with(kCompactedMark)) {
+    const bool is_accepted = name.ends_with(kAcceptedSuffix);
+    if (is_accepted) name.remove_suffix(kAcceptedSuffix.size());
+    const auto offset = parse_number<Offset>(name.substr(std::min(kCompactedMark.size(), name.size())));
+    if (offset) compacted[*offset] |= is_accepted;
   } else if (name.starts_with(kDivergedMark)) {
     if (!diverged) diverged = parse_number<Offset>(name.substr(kDivergedMark.size()));
   } else if (name.starts_with(kEndMark)) {
@@ -231,6 +237,12 @@ Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset 
 Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,
                    LeaderEpoch epoch) {
   return store.put(absence_key(address, {offsets, epoch}), {});
+}
+
+Status mark_compacted(ObjectStore& store, const PartitionAddress& address, Offset offset, bool is_accepted) {
+  return store.put(fmt::format("{}{}{:020}{}", address.prefix(), kCompactedMark, offset,
+                               is_accepted ? kAcceptedSuffix : ""),
+                   {});
 }
 
 Status mark_diverged(ObjectStore& store, const PartitionAddress& address, Offset offset) {

@@ -39,6 +39,9 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
                     expected_by(stored, known == recorded.end() ? Progress::Partition{} : known->second));
   std::erase_if(gaps_, [this](const OffsetRange& gap) { return !may_be_in_span(gap); });
   has_open_end_ = lacks_end_mark(stored) && may_be_in_span({whole.end(), INT64_MAX});
+  const auto compacted = stored.compacted.upper_bound(begin_);
+  compacted_from_.reset();
+  if (compacted != stored.compacted.end() && compacted->first < end_) compacted_from_ = compacted->first;
   is_located_ = true;
   return {};
 }

@@ -79,6 +79,17 @@ Status refuse_diverged(ObjectStore& store, const PartitionAddress& address, cons
                   address.prefix(), store.name(), stored.diverged ? *stored.diverged : foreign->first));
 }
 
+// The cleaner waits for the uploads only while the topic is archived.
+Status mark_if_compacted(ObjectStore& store, const PartitionAddress& address, const TakeOverTask& task,
+                         const SegmentListing& stored) {
+  if (task.cleaned_below == 0) return {};
+  const Timeline timeline = Timeline::of_log(stored, task.marks.epochs);
+  if (timeline.empty() || timeline.end() >= task.cleaned_below || stored.compacted.contains(timeline.end()) ||
+      timeline.pieces().back().object.latest >= task.cleaned_before)
+    return {};
+  return mark_compacted(store, address, timeline.end(), false);
+}
+
 // The other marks name the leader's epoch, so the epochs come first.
 Status store_marks(ObjectStore& store, const PartitionAddress& address, const UploadTask& task) {
   SegmentListing listed;
@@ -163,6 +174,7 @@ Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& add
   TRIBUTARY_ASSIGN(SegmentListing stored,
                    list_for_successor(store, address, marks.first_expected, marks.epochs));
   TRIBUTARY_TRY(refuse_diverged(store, address, task, stored));
+  TRIBUTARY_TRY(mark_if_compacted(store, address, task, stored));
   if (!marks.is_tiered) return stored;
   TRIBUTARY_TRY(mark_if_unknown(store, address, marks, stored));
   TRIBUTARY_TRY(keep_tiering_mark(store, address, stored.tiering, marks));

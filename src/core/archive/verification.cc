@@ -99,6 +99,7 @@ PartitionFindings examine(const SegmentListing& stored, OffsetRange expected) {
   found.objects = stored.objects.size();
   found.gaps = without(all_gaps, stored.accepted);
   found.accepted_gaps = without(all_gaps, {found.gaps.begin(), found.gaps.end()});
+  found.compacted = {stored.compacted.upper_bound(timeline.start()), stored.compacted.end()};
   found.overlaps = overlaps_in(stored.objects);
   for (const SegmentObject& object : stored.objects) {
     found.bytes += object.size;

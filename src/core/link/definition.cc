@@ -276,6 +276,26 @@ std::string to_text(const StartAt& start) {
   return start.kind == StartAt::Kind::kLatest ? "latest" : "earliest";
 }
 
+bool takes_partition(const FlowDefinition& flow, size_t partition) {
+  if (flow.replay) return flow.replay->offsets.contains(static_cast<int32_t>(partition));
+  return flow.partitions.empty() ||
+         std::ranges::find(flow.partitions, static_cast<int64_t>(partition)) != flow.partitions.end();
+}
+
+bool selects_more(const FlowDefinition& second, const FlowDefinition& first) {
+  const auto is_taken = [&](int64_t partition) {
+    return takes_partition(first, static_cast<size_t>(partition));
+  };
+  const bool has_partitions = first.partitions.empty() || (!second.partitions.empty() &&
+                                                           std::ranges::all_of(second.partitions, is_taken));
+  const bool has_records =
+      first.filter.empty() || (first.filter == second.filter && first.unparsable == second.unparsable);
+  const bool has_start = first.start == second.start || first.start.kind == StartAt::Kind::kEarliest;
+  const bool has_end = first.end.value_or(INT64_MAX) >= second.end.value_or(INT64_MAX);
+  return !(has_partitions && has_records && has_start && has_end && first.replay == second.replay &&
+           first.archive >= second.archive);
+}
+
 Result<LinkDefinition> parse_link(std::string_view name, std::string_view text) {
   const auto object = parse_json(text);
   if (!object) return fail(Errc::kInvalidArgument, fmt::format("link {}: {}", name, object.error().message));

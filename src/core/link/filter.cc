@@ -95,7 +95,35 @@ class Evaluation {
     }
   }
 
+  // Returns whether the condition can have this result; see Filter::may_concern().
+  bool may_be(const Condition& condition, bool result) {
+    const auto part_may_be = [&](const Condition& part) { return may_be(part, result); };
+    switch (condition.test) {
+      case Test::kAny:
+      case Test::kAll:
+        return result == (condition.test == Test::kAny) ? std::ranges::any_of(condition.parts, part_may_be)
+                                                        : std::ranges::all_of(condition.parts, part_may_be);
+      case Test::kNot:
+        return may_be(condition.parts.front(), !result);
+      case Test::kSample:
+      case Test::kContains:
+        return true;
+      default:
+        return reads_unknown_field(condition) || compare_field(condition) == result;
+    }
+  }
+
  private:
+  bool reads_unknown_field(const Condition& condition) {
+    if (condition.test == Test::kExists && condition.left.source == Source::kValue) return false;
+    const auto is_unknown = [&](const Operand& operand) {
+      return operand.source == Source::kValue || operand.source == Source::kJson ||
+             (operand.source == Source::kHeader && !is_there(field(operand)));
+    };
+    return is_unknown(condition.left) || is_unknown(condition.right) ||
+           std::ranges::any_of(condition.others, is_unknown);
+  }
+
   // An unparsable value also ends the search, because the verdict is certain then.
   bool settles(const Condition& part, bool wanted) { return holds(part) == wanted || reader_.failure(); }
 
@@ -189,6 +217,12 @@ Verdict Filter::evaluate(const FilteredRecord& record, Scratch& scratch) const {
   reader.begin(record);
   const bool holds = Evaluation(record, reader).holds(program_->root);
   return reader.failure().value_or(holds ? Verdict::kKeep : Verdict::kDrop);
+}
+
+bool Filter::may_concern(const FilteredRecord& tombstone, Scratch& scratch) const {
+  FilterReader& reader = scratch.impl_->reader;
+  reader.begin(tombstone);
+  return Evaluation(tombstone, reader).may_be(program_->root, true);
 }
 
 }  // namespace tributary::link

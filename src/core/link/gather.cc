@@ -71,6 +71,7 @@ Result<GatherSource*> GatherPartition::add(SourceKey key, std::shared_ptr<const 
                                            key.topic, key.partition, key.cluster_id));
   at->second = std::make_unique<GatherSource>(home_, std::move(key), std::move(flow), counters);
   GatherSource& source = *at->second;
+  removed_.erase(source.key());
   if (const SourcePosition* staged = home_.stage.last_of(source.key())) {
     source.resume_from(staged->next, staged->epoch, staged->rewind, staged->done_until, staged->omitted);
   } else {
@@ -79,7 +80,11 @@ Result<GatherSource*> GatherPartition::add(SourceKey key, std::shared_ptr<const 
   return &source;
 }
 
-void GatherPartition::remove(const SourceKey& source) { sources_.erase(source); }
+void GatherPartition::remove(const SourceKey& source) {
+  const auto live = sources_.extract(source);
+  if (live && live.mapped()->next() >= 0 && table_.find(source) != nullptr)
+    removed_[source] = live.mapped()->stated();
+}
 
 // ---- writing
 
@@ -89,6 +94,7 @@ PositionBatch GatherPartition::name_all() const {
   for (SourcePosition& position : all.sources) {
     const auto live = sources_.find(position.source);
     if (live != sources_.end() && live->second->next() >= 0) position = live->second->stated();
+    if (const auto last = removed_.find(position.source); last != removed_.end()) position = last->second;
   }
   for (const auto& [key, source] : sources_) {
     if (source->next() >= 0 && table_.find(key) == nullptr) all.sources.push_back(source->stated());
@@ -122,6 +128,7 @@ Status GatherPartition::flush(TimestampMs now) {
   TRIBUTARY_ASSERT(!stored || here - 1 == log.end_offset(),
                    "the positions account for records up to {}, but the log ends at {}", here - 1,
                    log.end_offset());
+  if (!stored || names_all) removed_.clear();
   if (!stored) {
     home_.keeper.failed(now);
     for (const auto& [key, source] : sources_) put_back(*source);
@@ -151,6 +158,39 @@ OffsetSearch GatherPartition::search(const SourceKey& source, Offset offset) con
   const auto* known = table_.find(key);
   const auto remembered = known && !known->kept.find(offset, 0) ? known->kept.begins_here() : std::nullopt;
   return {log, key, offset, remembered.value_or(log.end_offset()), key != source && !remembered};
+}
+
+std::variant<Offset, GatherPartition::FirstRecordSearch> GatherPartition::first_record_of_others(
+    const SourceNames& topics) {
+  const storage::Log& log = home_.partition.log();
+  std::erase_if(first_records_, [this](const auto& one) { return table_.find(one.first) == nullptr; });
+  Offset first = INT64_MAX;
+  for (const SourcePosition& position : table_.complete().sources) {
+    const SourceKey& key = position.source;
+    const PositionTable::Stream& stream = *table_.find(key);
+    if (stream.kept_count == 0 || key.cluster_id == home_.cluster_id ||
+        topics.contains({key.cluster_id, key.topic}) || topics.contains({key.cluster_id, ""}))
+      continue;
+    FirstRecord& known = first_records_[key];
+    if (known.here < log.start_offset()) {
+      const auto remembered = stream.kept.find(known.none_below, INT64_MAX);
+      if (remembered == INT64_MAX) continue;
+      if (remembered.value_or(-1) < log.start_offset()) {
+        OffsetSearch search(log, key, known.none_below, log.end_offset(), false);
+        search.pass_nameless_records();
+        return FirstRecordSearch{key, stream.next, log.end_offset(), std::move(search)};
+      }
+      known.here = *remembered;
+    }
+    first = std::min(first, known.here);
+  }
+  return first;
+}
+
+void GatherPartition::note_first_record(const FirstRecordSearch& finished) {
+  const Offset found = finished.search.result();
+  FirstRecord& known = first_records_[finished.source];
+  known = found < finished.log_end ? FirstRecord{known.none_below, found} : FirstRecord{finished.source_next};
 }
 
 void GatherPartition::count_kept(std::vector<GatherStage::Pair>& pairs) const {

@@ -399,6 +399,7 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
                                       home_.partition.log().config().inflated_limit,
                                       end_};
   selection.schemas = {known_.catalog, key_.topic};
+  selection.keeps_tombstones = known_.keeps_tombstones;
   if (flow_->replay) selection.times = flow_->replay->times;
   if (flow_->replay && flow_->replay->placement.spreads())
     selection.share = {&flow_->replay->placement, home_.partition.name().topic,

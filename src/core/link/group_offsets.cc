@@ -82,13 +82,15 @@ GroupOffsets::Key GroupOffsets::key_of(const GroupOffset& offset) {
 }
 
 GroupOffsets::Known GroupOffsets::state_of(const GroupOffset& offset) const {
-  Known state{
-      {}, offset.here(), std::ranges::all_of(offset.sources, &SourceOffset::settled), round_, offset.limit};
+  const bool is_settled =
+      std::ranges::all_of(offset.sources, &SourceOffset::settled) && offset.least().here <= offset.unread;
+  Known state{{}, offset.here(), is_settled, round_, offset.limit};
   for (const SourceOffset& source : offset.sources) state.there.push_back(source.there);
   return state;
 }
 
-void GroupOffsets::follow(std::span<const Feed> feeds, bool are_all) {
+void GroupOffsets::follow(std::span<const Feed> feeds, bool are_all, std::string cluster_id) {
+  cluster_id_ = std::move(cluster_id);
   feeds_.clear();
   gathered_.clear();
   for (const Feed& feed : feeds) {
@@ -112,10 +114,22 @@ void GroupOffsets::add_unread(GroupOffset& offset) const {
   }
 }
 
-Offset GroupOffsets::limit_for(const GroupOffset& other) const {
+void GroupOffsets::note_read(const Key& key, GroupOffset& offset) {
+  for (const SourceOffset& source : offset.sources) {
+    offset.read.emplace(cluster_id_, source.feed.topic);
+    for (const AncestorEnd& one : source.feed.ancestors) offset.read.emplace(one.cluster_id, one.topic);
+  }
+  if (translated_.size() >= kMostKnown && !translated_.contains(key)) return;
+  translated_[key].round = round_;
+  translated_[key].read = offset.read;
+}
+
+Offset GroupOffsets::limit_for(GroupOffset& other) const {
   const Place place{other.feed().into, other.feed().into_partition};
-  if (const auto found = translated_.find(key_of(other)); found != translated_.end())
+  if (const auto found = translated_.find(key_of(other)); found != translated_.end()) {
+    other.read.insert(found->second.read.begin(), found->second.read.end());
     return found->second.here;
+  }
   const bool knows_all = surveyed_.contains(place) && translated_.size() < kMostKnown;
   return knows_all || (has_feeds_ && !gathered_.contains(place)) ? INT64_MAX : -1;
 }
@@ -144,8 +158,8 @@ std::vector<GroupOffset> GroupOffsets::take(const Committed& at_source, const Li
   for (auto& [key, offset] : found) {
     add_unread(offset);
     if (offset.feed().gathers) {
+      note_read(key, offset);
       if (limit_of) offset.limit = limit_of(offset);
-      if (translated_.size() < kMostKnown || translated_.contains(key)) translated_[key].round = round_;
     }
     // Brokers return the partitions in any order.
     std::ranges::sort(offset.sources, {}, [](const SourceOffset& source) {

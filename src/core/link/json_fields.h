@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "tributary/base/json.h"
 #include "tributary/base/result.h"
+#include "tributary/base/uuid.h"
 
 namespace tributary::link {
 
@@ -90,6 +92,24 @@ class Fields {
   Status take(std::string_view name, const nlohmann::json& value, bool& into) const {
     if (!value.is_boolean()) return wrong(path(name), "expected true or false");
     into = value.get<bool>();
+    return {};
+  }
+  // An empty text leaves the id as it is.
+  Status take(std::string_view name, const nlohmann::json& value, Uuid& into) const {
+    std::string text;
+    TRIBUTARY_TRY(take(name, value, text));
+    if (text.empty()) return {};
+    const auto parsed = Uuid::parse(text);
+    if (!parsed) return wrong(path(name), fmt::format("\"{}\" is not a topic id", text));
+    into = *parsed;
+    return {};
+  }
+  Status take(std::string_view name, const nlohmann::json& value,
+              std::map<std::string, std::string>& into) const {
+    const auto is_text = [](const nlohmann::json& item) { return item.is_string(); };
+    if (!value.is_object() || !std::all_of(value.begin(), value.end(), is_text))
+      return wrong(path(name), "expected an object with texts");
+    into = value.get<std::map<std::string, std::string>>();
     return {};
   }
   template <typename Number>

@@ -21,6 +21,9 @@ using Answer = wire::FetchResponse::PartitionData;
 
 namespace {
 
+constexpr std::string_view kCannotEndTransactions =
+    "the source lacks the ends of open transactions, and the gap is too short to abort them";
+
 void shift_batches(MutableBytes batches, const OffsetShifts& shifts) {
   while (const auto batch = wire::BatchView::parse(batches)) {
     const size_t size = batch->size();
@@ -143,10 +146,11 @@ FetchAction MirrorPartition::refused(const Answer& answer) {
     return {};
   }
   const bool is_lost = !notes.gaps.empty();
-  if (is_lost && lost_ == Lost::kStop) return fail(why);
+  if (auto halt = is_lost ? lose({next(), notes.continues_at}, why) : std::nullopt) return *halt;
   const Offset skipped = notes.continues_at - next();
   const auto ended = end_transactions_before(shifts().here(notes.continues_at));
   if (!ended) return {Kind::kBackOff, -1, ended.error().message};
+  if (!*ended && has_last_copies(next())) return keep_last_copies(kCannotEndTransactions);
   if (is_lost) {
     counters_.lost_offsets.add_unshared(static_cast<uint64_t>(skipped));
     last_gap = why;
@@ -187,22 +191,51 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
       enter(MirrorState::kMirroring);
     return {};
   }
-  if (lost_ == Lost::kStop)
-    return fail(fmt::format("the source deleted offsets {} to {} before they were copied", here, start - 1));
-  // A mirror with its own retention keeps what it has, with a hole behind it.
-  const auto keeps = terms_.has_own_retention ? end_transactions_before(shifts().here(start)) : false;
-  if (!keeps) return {Kind::kBackOff, -1, keeps.error().message};
-  counters_.lost_offsets.add_unshared(static_cast<uint64_t>(start - here));
+  return skip_deleted({here, start});
+}
+
+// Returns what has to happen in place of going on behind the gap, if anything.
+std::optional<FetchAction> MirrorPartition::lose(const OffsetSpan& gap, const std::string& why) {
+  if (lost_ == Lost::kStop) return fail(why);
+  if (record_gap(gap)) return std::nullopt;
+  return FetchAction{Kind::kBackOff, -1, why + "; the mirror goes on when the controller has stored that"};
+}
+
+FetchAction MirrorPartition::skip_deleted(const OffsetSpan& gap) {
+  const std::string deleted = fmt::format("the source deleted offsets {} to {}", gap.from, gap.until - 1);
+  if (auto halt = lose(gap, deleted + " before they were copied")) return *halt;
+  // A mirror with records of its own keeps them, with a hole behind.
+  const bool keeps = has_last_copies(gap.until);
+  const auto ended = keeps ? end_transactions_before(shifts().here(gap.until)) : true;
+  if (!ended) return {Kind::kBackOff, -1, ended.error().message};
+  if (!*ended) return keep_last_copies(kCannotEndTransactions);
+  counters_.lost_offsets.add_unshared(static_cast<uint64_t>(gap.until - gap.from));
   source_epoch_ = kNoLeaderEpoch;
-  last_gap = fmt::format("the source deleted offsets {} to {}", here, start - 1);  // an audit reads this
-  if (!*keeps) return {Kind::kStartAt, shifts().here(start), last_gap};
-  skipped_until_ = start;
+  last_gap = deleted;  // the audits of earlier versions read this
+  if (!keeps) return {Kind::kStartAt, shifts().here(gap.until), last_gap};
+  skipped_until_ = gap.until;
   enter(MirrorState::kMirroring);
   return {};
 }
 
+// Returns whether the log may have records that the source lacks, and that nobody has asked to delete.
+bool MirrorPartition::has_last_copies(Offset source_start) const {
+  Offset until = terms_.has_own_retention ? shifts().behind(source_start) : 0;
+  for (const auto& [from, by] : shifts().all) until = by > 0 ? std::max(until, from + by) : until;
+  return std::min(until, partition_.log().end_offset()) > partition_.log().start_offset();
+}
+
+FetchAction MirrorPartition::keep_last_copies(std::string_view problem) {
+  return fail(fmt::format(
+      "{0}. To copy the partition anew would delete records that only the mirror has. Save them with "
+      "'tributary replay {1} --into TOPIC' and then delete {1}, or end the mirror with 'tributary link "
+      "failover'",
+      problem, partition_.name().topic));
+}
+
 FetchAction MirrorPartition::begin_at(Offset source_start, Offset source_end, Offset at_time) {
   const Offset first = first_offset(start_, source_start, source_end, at_time);
+  if (first < source_start) return skip_deleted({first, source_start});
   if (first > 0) return {Kind::kStartAt, shifts().here(first), "first records of the mirror"};
   started();
   return {};
@@ -231,11 +264,14 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   const bool is_compared = theirs->base_offset() <= ours->last_offset() && theirs->record_count() > 0;
   if (auto why = is_compared ? std::nullopt : guard_.check(answer, ours->last_offset()))
     return begin_anew(answer, std::move(*why));
+  follow_deletions(answer);  // a fetch session omits the partition from now on, until it changes
   enter(MirrorState::kMirroring);
   return {};
 }
 
 FetchAction MirrorPartition::begin_anew(const Answer& answer, std::string why) {
+  follow_deletions(answer);  // or the emptied log would begin with offsets that the source no longer has
+  if (has_last_copies(answer.log_start_offset)) return keep_last_copies("at the source, " + why);
   partition_.log().note_removed_tombstones(
       shifts().here(answer.high_watermark));  // for mirrors of this mirror
   return {Kind::kTruncate, partition_.log().start_offset(), std::move(why)};

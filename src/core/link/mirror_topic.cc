@@ -14,17 +14,6 @@ constexpr Choice<State> kStates[] = {{"mirror", State::kMirror},       {"paused"
                                      {"promoted", State::kPromoted},   {"returning", State::kReturning},
                                      {"rejoining", State::kRejoining}};
 
-// Leaves `id` as it is if the field is missing.
-Status read_topic_id(Fields& fields, const char* name, Uuid& id) {
-  std::string text;
-  TRIBUTARY_TRY(fields.read(name, text));
-  if (text.empty()) return {};
-  const auto parsed = Uuid::parse(text);
-  if (!parsed) return wrong(name, fmt::format("\"{}\" is not a topic id", text));
-  id = *parsed;
-  return {};
-}
-
 Status read_ancestors(const json* list, Lineage& ancestors) {
   if (list == nullptr) return {};
   if (!list->is_array()) return wrong("ancestors", "expected a list");
@@ -33,7 +22,7 @@ Status read_ancestors(const json* list, Lineage& ancestors) {
     Ancestor& one = ancestors.emplace_back();
     TRIBUTARY_TRY(fields.read("cluster_id", one.cluster_id));
     TRIBUTARY_TRY(fields.read("topic", one.topic));
-    TRIBUTARY_TRY(read_topic_id(fields, "topic_id", one.topic_id));
+    TRIBUTARY_TRY(fields.read("topic_id", one.topic_id));
     TRIBUTARY_TRY(fields.read("ends", one.ends));
     if (std::ranges::any_of(one.ends, [](Offset end) { return end < 0; }))
       return wrong("ancestors", "an end is negative");
@@ -146,8 +135,8 @@ Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
   TRIBUTARY_TRY(fields.read("from_ms", mirror.from_ms));
   TRIBUTARY_TRY(fields.read("until_ms", mirror.until_ms));
   if (mirror.link.empty() || mirror.topic.empty()) return wrong("link, topic", "required");
-  TRIBUTARY_TRY(read_topic_id(fields, "topic_id", mirror.topic_id));
-  TRIBUTARY_TRY(read_topic_id(fields, own_id_field(mirror), mirror.own_id));
+  TRIBUTARY_TRY(fields.read("topic_id", mirror.topic_id));
+  TRIBUTARY_TRY(fields.read(own_id_field(mirror), mirror.own_id));
   TRIBUTARY_TRY(fields.read("own_retention", mirror.has_own_retention));
   TRIBUTARY_TRY(read_origin(fields, mirror));
   return mirror;

@@ -42,19 +42,24 @@ Planner::Planner(const LinkDefinition& link, const SourceCatalog& source, const 
       source_(source),
       here_(here),
       settings_(here.image.find_config(control::ResourceType::kBroker, "")),
+      keeps_accounts_(!is_own_source() && coordinator_has(control::kWritesAccounts)),
+      stored_(LinkAccounts::read(link.name, settings_)),
+      accounts_(stored_.topics),
       starts_(link, settings_) {}
 
 Plan Planner::run(std::span<const ChosenTopic> topics) {
   plan_.fault = fault_of_source(topics);
   if (!plan_.fault.empty()) return std::move(plan_);
+  plan_.has_all_sources = !source_.brokers.empty();
   for (const ChosenTopic& chosen : topics) {
     if (const auto there = source_.topics.find(chosen.topic); there != source_.topics.end())
       plan_topic(chosen, there->second);
   }
   // Brokers that have just started may not know their topics yet.
   if (!source_.brokers.empty()) {
+    close_accounts();
     refuse_left_over();
-    plan_.idle_flows = idle_flows(topics);
+    warn_of_idle_flows(topics);
     plan_.starts = starts_.changes();
   }
   for (const auto& [topic, layout] : layouts_)
@@ -105,16 +110,65 @@ void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {
   const bool mirrors = link_.flows[chosen.flow].mode == FlowMode::kMirror;
   if (mirrors) planned.into = home_of(planned);
   planned_.insert(planned.into);
+  chosen_.insert(account_name(planned));
+  warn_of_displaced_flows(chosen);
   if (there.mirror && there.mirror->is_restoring()) {
     // A replay names its offsets, and a recovery replays a topic that it has made read-only.
-    if (!link_.flows[chosen.flow].replay)
-      return refuse(planned.into, fmt::format("waiting until the source has restored {}", chosen.topic));
+    if (!link_.flows[chosen.flow].replay) {
+      const std::string why = fmt::format("waiting until the source has restored {}", chosen.topic);
+      wait_for(planned.into, why);
+      return refuse(planned.into, why);
+    }
     planned.origins.clear();
   }
   // Without this check, two clusters would copy each other's copies for ever.
   if (std::ranges::count(planned.origins, here_.cluster_id) > 0) return leave_out(planned.into);
   planned.start = starts_.find(chosen, there);
+  open_account(planned);
+  is_fed_ = false;
   mirrors ? mirror(planned) : gather(planned);
+  if (std::ranges::count(there.partitions, kNoNode, &SourceTopic::Partition::leader) > 0)
+    plan_.has_all_sources = false;
+  if (is_fed_) return;
+  const auto refused = plan_.refused.find(planned.into);
+  plan_.targets[planned.into].waits_for =
+      refused != plan_.refused.end() ? refused->second : fmt::format("{} is not copied now", chosen.topic);
+}
+
+// The source lacks a topic, or does not give it to the link.
+void Planner::wait_for(const std::string& into, const std::string& why) {
+  plan_.targets[into].waits_for = why;
+  plan_.has_all_sources = false;
+}
+
+void Planner::note_fed(const control::TopicImage& topic) {
+  is_fed_ = true;
+  Target& target = plan_.targets[topic.name];
+  if (std::exchange(target.id, topic.id) == topic.id) return;
+  for (size_t i = 0; i < topic.partitions.size(); ++i) {
+    if (topic.partitions[i].leader == here_.self) target.led.push_back(static_cast<int32_t>(i));
+  }
+}
+
+bool Planner::coordinator_has(int16_t level) const {
+  const auto broker = here_.image.find_broker(coordinator_of(link_.name, here_.image));
+  return broker && std::ranges::any_of(broker->features, [level](const control::FeatureRange& feature) {
+           return feature.name == control::kTributaryFeature && feature.max_level >= level;
+         });
+}
+
+void Planner::warn_of_displaced_flows(const ChosenTopic& chosen) {
+  const FlowDefinition& first = link_.flows[chosen.flow];
+  for (const auto& [flow, topic] : chosen.displaced) {
+    const std::string why =
+        first.mode == FlowMode::kMirror
+            ? fmt::format("that is the mirror of {}; give it another name with into", chosen.topic)
+            : fmt::format(
+                  "flow {} does so already; join their filters with 'or', or exclude the topic from one",
+                  first.name);
+    plan_.warnings.push_back(fmt::format("flow {} does not copy {} into {}, because {}",
+                                         link_.flows[flow].name, topic, chosen.into, why));
+  }
 }
 
 // Reports why a topic that came from this cluster is not copied.
@@ -130,16 +184,20 @@ void Planner::leave_out(const std::string& into) {
 }
 
 // The most likely reason is a mistake in a pattern.
-std::vector<std::string> Planner::idle_flows(std::span<const ChosenTopic> topics) const {
-  std::vector<std::string> idle;
+void Planner::warn_of_idle_flows(std::span<const ChosenTopic> topics) {
+  std::set<size_t> busy;
+  for (const ChosenTopic& chosen : topics) {
+    busy.insert(chosen.flow);
+    for (const auto& [flow, topic] : chosen.displaced) busy.insert(flow);
+  }
   for (size_t i = 0; i < link_.flows.size(); ++i) {
     const FlowDefinition& flow = link_.flows[i];
-    if (flow.name != kSchemasFlow && std::ranges::find(topics, i, &ChosenTopic::flow) == topics.end())
-      idle.push_back(fmt::format("flow {} matches no topic of the source (topics: {}); check the pattern{}",
-                                 flow.name, fmt::join(flow.topics, ", "),
-                                 link_.credentials.empty() ? "" : ", and the user's rights at the source"));
+    if (flow.name != kSchemasFlow && !busy.contains(i))
+      plan_.warnings.push_back(
+          fmt::format("flow {} matches no topic of the source (topics: {}); check the pattern{}", flow.name,
+                      fmt::join(flow.topics, ", "),
+                      link_.credentials.empty() ? "" : ", and the user's rights at the source"));
   }
-  return idle;
 }
 
 // Reports this link's mirrors that no longer have a source, because clients still cannot write to them.
@@ -169,8 +227,8 @@ Lineage Planner::lineage_here(const control::TopicImage& topic) const {
 
 std::vector<ChosenTopic> choose_topics(const LinkDefinition& link, const SourceCatalog& source) {
   std::vector<ChosenTopic> chosen;
-  std::set<std::string> mirrors;                           // by their names here
-  std::set<std::pair<std::string, std::string>> gathered;  // name here, topic there
+  // The index in `chosen`, by the name here and, for gathering, the topic there.
+  std::map<std::pair<std::string, std::string>, size_t> taken;
   for (size_t i = 0; i < link.flows.size(); ++i) {
     const FlowDefinition& flow = link.flows[i];
     const auto patterns = NamePatterns::compile(flow.topics, flow.exclude);
@@ -181,12 +239,23 @@ std::vector<ChosenTopic> choose_topics(const LinkDefinition& link, const SourceC
       // Only who names the topic means to replace the schemas of this cluster.
       if (into == wire::kSchemasTopic && has_schemas_flow(link) && std::ranges::count(flow.topics, name) == 0)
         continue;
-      const bool is_new =
-          flow.mode == FlowMode::kMirror ? mirrors.insert(into).second : gathered.emplace(into, name).second;
+      const bool mirrors = flow.mode == FlowMode::kMirror;
+      const auto [at, is_new] = taken.try_emplace({into, mirrors ? "" : name}, chosen.size());
       if (is_new) chosen.push_back({i, name, std::move(into)});
+      ChosenTopic& first = chosen[at->second];
+      if (mirrors ? first.topic != name : selects_more(flow, link.flows[first.flow]))
+        first.displaced.emplace_back(i, name);
     }
   }
   return chosen;
+}
+
+std::string linked_cluster(std::string_view link, const control::Image& image) {
+  const control::ConfigMap* defaults = image.find_config(control::ResourceType::kBroker, "");
+  const std::string key = fmt::format("{}{}", kLinkedConfigPrefix, link);
+  if (defaults == nullptr || !defaults->contains(key)) return {};
+  const std::string& noted = defaults->at(key);
+  return noted.substr(noted.find(' ') + 1);
 }
 
 Plan make_plan(const LinkDefinition& link, const SourceCatalog& source, std::span<const ChosenTopic> topics,

@@ -11,16 +11,10 @@
 namespace tributary::link {
 namespace {
 
-bool takes(const FlowDefinition& flow, size_t partition) {
-  if (flow.replay) return flow.replay->offsets.contains(static_cast<int32_t>(partition));
-  return flow.partitions.empty() ||
-         std::ranges::find(flow.partitions, static_cast<int64_t>(partition)) != flow.partitions.end();
-}
-
 // Returns the first partition here that reads this partition of the source, and the one behind the last.
 std::pair<size_t, size_t> readers_of(const FlowDefinition& flow, size_t partition,
                                      const GatherLayout& layout) {
-  if (!takes(flow, partition)) return {0, 0};
+  if (!takes_partition(flow, partition)) return {0, 0};
   if (!flow.replay) {
     const auto reader = layout.reader_of(partition);
     return {reader.value_or(0), reader ? *reader + 1 : 0};
@@ -50,13 +44,6 @@ std::map<std::string, std::string> configs_of_new(std::string_view topic) {
           {"max.message.bytes", std::string(wire::kLargestSchemaBatch)}};
 }
 
-bool writes_layouts(std::string_view link, const control::Image& image) {
-  const auto broker = image.find_broker(coordinator_of(link, image));
-  return broker && std::ranges::any_of(broker->features, [](const control::FeatureRange& feature) {
-           return feature.name == control::kTributaryFeature && feature.max_level >= control::kWritesLayouts;
-         });
-}
-
 }  // namespace
 
 // Any client may have created a gathered topic, and clients may write to it.
@@ -70,6 +57,7 @@ void Planner::gather(const PlannedTopic& planned) {
       !here_.image.find_topic(flow.dead_letter))
     want_topic(flow.dead_letter, 1);
   if (!topic) {
+    want_starts(planned);
     const size_t before = parse_layout(setting(std::string(kGatherConfigPrefix) + planned.into)).partitions();
     return want_topic(planned.into, flow.replay ? static_cast<size_t>(flow.replay->placement.partitions)
                                                 : std::max(there.partitions.size(), before));
@@ -79,14 +67,20 @@ void Planner::gather(const PlannedTopic& planned) {
   const Rewind rewind = read_rewind(link_.name, flow.name, settings_);
   const bool keeps_producers =
       flow.replay && (link_.name == aside_link(planned.topic) || link_.name == aside_link(planned.into));
-  for (size_t i = 0; planned.start && i < there.partitions.size(); ++i) {
+  const bool keeps_tombstones = !flow.replay && !flow.filter.empty() && has_policy(topic->name, "compact");
+  const std::optional<TopicStart> start = accounted_start(planned, *topic);
+  if (!start) return;
+  if (flow.replay || there.partitions.empty() || layout.reader_of(there.partitions.size() - 1))
+    note_fed(*topic);
+  for (size_t i = 0; i < there.partitions.size(); ++i) {
     for (auto [into, end] = readers_of(flow, i, layout); into < end; ++into) {
       if (topic->partitions[into].leader != here_.self) continue;
       plan_.feeds.push_back({planned.flow, planned.topic, there.id, static_cast<int32_t>(i),
                              there.partitions[i].leader, there.partitions[i].epoch, topic->id,
-                             static_cast<int32_t>(into), false, planned.start->of(i), rewind, planned.origins,
-                             true, ancestors_of(is_own_source() ? Lineage{} : planned.lineage, i)});
+                             static_cast<int32_t>(into), false, start->of(i), rewind, planned.origins, true,
+                             ancestors_of(is_own_source() ? Lineage{} : planned.lineage, i)});
       plan_.feeds.back().keeps_producers = keeps_producers;
+      plan_.feeds.back().keeps_tombstones = keeps_tombstones;
     }
   }
 }
@@ -131,7 +125,7 @@ GatherLayout Planner::keep_layout(const control::TopicImage& topic, size_t sourc
   wanted.extend(sources, topic.partitions.size());
   if (wanted != parse_layout(setting(std::string(kGatherConfigPrefix) + topic.name)))
     layouts_[topic.name] = wanted;
-  return writes_layouts(link_.name, here_.image) ? decided : wanted;
+  return coordinator_has(control::kWritesLayouts) ? decided : wanted;
 }
 
 bool Planner::refuses_name(const std::string& name) {

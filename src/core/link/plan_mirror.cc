@@ -100,6 +100,8 @@ void Planner::mirror(const PlannedTopic& planned) {
   const bool is_ours = record != nullptr && record->link == link_.name;
   if (is_ours && has_left_its_source(record->state)) return;
   if (topic && has_other_source(*record, planned)) return rejoin(*record, planned, *topic);
+  if (std::string why = is_ours && !topic ? why_deleted_mirror_waits(*record, planned) : ""; !why.empty())
+    return refuse(planned.into, std::move(why));
 
   // The record is written before the topic exists, so that no client writes to it. The id of an archived one
   // follows later, for the hourly files of the next mirror with this name.
@@ -112,29 +114,55 @@ void Planner::mirror(const PlannedTopic& planned) {
   if (!topic || here_.is_archived(planned.into)) wanted.own_id = topic ? topic->id : Uuid{};
   const SourceTopic& there = planned.there;
   std::optional<MirrorSettings> settings;
-  if (there.configs) {
-    const bool may_keep_more = source_.hold.has_value() || wanted.has_own_retention;
-    settings = mirror_settings(link_.flows[planned.flow], there, here_.defaults, may_keep_more);
-    wanted.has_own_retention |= settings->has_own_retention;
-    // A topic that has failed back will be the original again, on disks that were made for its retention.
-    if (topic && !planned.lineage.empty() && planned.lineage.back().cluster_id == here_.cluster_id) {
-      settings->values.erase("retention.ms");
-      if (auto own = own_setting(planned.into, "retention.ms")) settings->values["retention.ms"] = *own;
-    }
-  }
+  if (there.configs) settings = settings_for(planned, wanted);
   if (!is_ours || wanted != *record) plan_.records.emplace(planned.into, wanted);
   if (!is_ours || !is_copied(record->state)) return;
 
+  const std::optional<TopicStart> start = topic ? accounted_start(planned, *topic) : std::nullopt;
+  if (settings) protect_records(planned, wanted, *settings);
   if (!there.configs_fault.empty()) plan_.remarks.emplace(planned.into, there.configs_fault);
   if (settings && !settings->remark.empty()) plan_.remarks.emplace(planned.into, settings->remark);
   if (topic) {
     if (settings) follow_configs(planned.into, settings->values);
-    feed_mirror(planned, *topic, *record);
+    if (start) feed_mirror(planned, *topic, *record, *start);
   } else if (!settings && !there.configs_fault.empty()) {
     refuse(planned.into, there.configs_fault);
   } else if (settings && record->own_id.is_zero()) {
+    want_starts(planned);
     plan_.topics.push_back({planned.into, static_cast<int32_t>(there.partitions.size()), settings->values});
   }
+}
+
+// Also notes in `record` if the mirror has its own retention from now on.
+MirrorSettings Planner::settings_for(const PlannedTopic& planned, MirrorTopic& record) const {
+  const bool may_keep_more = source_.hold.has_value() || record.has_own_retention;
+  MirrorSettings settings =
+      mirror_settings(link_.flows[planned.flow], planned.there, here_.defaults, may_keep_more);
+  record.has_own_retention |= settings.has_own_retention;
+  // A topic that has failed back will be the original again, on disks that were made for its retention.
+  if (here_.image.find_topic(planned.into) && !planned.lineage.empty() &&
+      planned.lineage.back().cluster_id == here_.cluster_id) {
+    settings.values.erase("retention.ms");
+    if (auto own = own_setting(planned.into, "retention.ms")) settings.values["retention.ms"] = *own;
+  }
+  return settings;
+}
+
+// A new topic would take the name, and so keep the restore of the old one out. Returns an empty text if the
+// source still has all that the mirror had.
+std::string Planner::why_deleted_mirror_waits(const MirrorTopic& record, const PlannedTopic& planned) {
+  const bool may_have_had_more = record.has_own_retention || !record.shifts.empty();
+  if (record.own_id.is_zero() || !here_.is_archived(planned.into) || !may_have_had_more ||
+      has_other_source(record, planned))
+    return {};
+  plan_.without_starts.insert(planned.topic);
+  const auto& starts = planned.there.starts;
+  if (starts && record.shifts.empty() && std::ranges::all_of(*starts, [](Offset one) { return one == 0; }))
+    return {};
+  return fmt::format(
+      "it was deleted, and the archive may have records that the source lacks. Run 'tributary restore {0}', "
+      "or copy it anew with 'tributary config unset --broker-defaults {1}{0}'",
+      planned.into, kMirrorConfigPrefix);
 }
 
 MirrorTopic Planner::record_for(const PlannedTopic& planned, MirrorTopic record) const {
@@ -157,12 +185,7 @@ MirrorTopic Planner::record_for(const PlannedTopic& planned, MirrorTopic record)
 void Planner::offer_return(const PlannedTopic& planned, const control::TopicImage& topic) {
   const SourceTopic& there = planned.there;
   const MirrorTopic* before = here_.mirrors.find(topic.name);
-  const bool is_compacted =
-      own_setting(topic.name, "cleanup.policy")
-          .value_or(here_.defaults.contains("cleanup.policy") ? here_.defaults.at("cleanup.policy").value
-                                                              : "")
-          .find("compact") != std::string::npos;
-  auto way = find_way_back(planned, topic, lineage_here(topic), before, is_compacted);
+  auto way = find_way_back(planned, topic, lineage_here(topic), before, has_policy(topic.name, "compact"));
   const auto no = [&](std::string why) {
     plan_.returns.emplace(topic.name, fail(Errc::kInvalidArgument, std::move(why)));
   };
@@ -243,6 +266,19 @@ std::optional<std::string> Planner::own_setting(const std::string& topic, std::s
   return config::normalize_topic_config(name, value).value_or(value);
 }
 
+std::string Planner::default_setting(std::string_view name) const {
+  const auto found = here_.defaults.find(std::string(name));
+  return found == here_.defaults.end() ? "" : found->second.value;
+}
+
+std::string Planner::setting_in_force(const std::string& topic, std::string_view name) const {
+  return own_setting(topic, name).value_or(default_setting(name));
+}
+
+bool Planner::has_policy(const std::string& topic, std::string_view word) const {
+  return setting_in_force(topic, "cleanup.policy").find(word) != std::string::npos;
+}
+
 void Planner::follow_configs(const std::string& topic, const std::map<std::string, std::string>& settings) {
   for (const std::string_view name : mirrored_configs()) {
     const auto found = settings.find(std::string(name));
@@ -253,7 +289,7 @@ void Planner::follow_configs(const std::string& topic, const std::map<std::strin
 }
 
 void Planner::feed_mirror(const PlannedTopic& planned, const control::TopicImage& topic,
-                          const MirrorTopic& record) {
+                          const MirrorTopic& record, const TopicStart& start) {
   const SourceTopic& there = planned.there;
   if (topic.partitions.size() > there.partitions.size())
     refuse(planned.into, fmt::format("it has {} partitions here, but only {} at the source",
@@ -261,14 +297,18 @@ void Planner::feed_mirror(const PlannedTopic& planned, const control::TopicImage
   if (topic.partitions.size() < there.partitions.size())
     plan_.partitions.emplace(planned.into, static_cast<int32_t>(there.partitions.size()));
   refuse_leaderless(topic);
-  for (size_t i = 0; planned.start && i < std::min(topic.partitions.size(), there.partitions.size()); ++i) {
+  if (topic.partitions.size() >= there.partitions.size()) note_fed(topic);
+  const bool has_own_retention =
+      record.has_own_retention || link_.flows[planned.flow].retention_ms || has_operators_retention(planned);
+  for (size_t i = 0; i < std::min(topic.partitions.size(), there.partitions.size()); ++i) {
     if (topic.partitions[i].leader != here_.self) continue;
     const auto index = static_cast<int32_t>(i);
     Feed& feed = plan_.feeds.emplace_back(Feed{
         planned.flow, planned.topic, there.id, index, there.partitions[i].leader, there.partitions[i].epoch,
-        topic.id, index, record.state == MirrorTopicState::kPromoting, planned.start->of(i)});
+        topic.id, index, record.state == MirrorTopicState::kPromoting, start.of(i)});
     feed.shifts = record.shifts_of(index);
-    feed.has_own_retention = record.has_own_retention || link_.flows[planned.flow].retention_ms;
+    feed.has_own_retention = has_own_retention;
+    feed.gaps = stored_.gaps_of(account_name(planned), index);
   }
 }
 

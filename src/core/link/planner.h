@@ -1,9 +1,11 @@
-// Makes one plan (tributary/link/plan.h). plan.cc checks the source, plan_mirror.cc has the mirrors, and
-// plan_gather.cc the gathered topics.
+// Makes one plan (tributary/link/plan.h). plan.cc checks the source, plan_mirror.cc has the mirrors,
+// plan_retention.cc their retention, plan_gather.cc the gathered topics, and plan_accounts.cc the accounts.
 #pragma once
 #include "tributary/link/plan.h"
 
 namespace tributary::link {
+
+struct MirrorSettings;
 
 // A chosen topic, and what the source says about it.
 struct PlannedTopic : ChosenTopic {
@@ -24,7 +26,11 @@ class Planner {
   std::string fault_of_source(std::span<const ChosenTopic> topics);
   void plan_topic(const ChosenTopic& chosen, const SourceTopic& there);
   void leave_out(const std::string& into);
-  std::vector<std::string> idle_flows(std::span<const ChosenTopic> topics) const;
+  void warn_of_idle_flows(std::span<const ChosenTopic> topics);
+  void warn_of_displaced_flows(const ChosenTopic& chosen);
+  void wait_for(const std::string& into, const std::string& why);
+  void note_fed(const control::TopicImage& topic);  // each partition of the planned topic has a reader
+  bool coordinator_has(int16_t level) const;        // of control::kTributaryFeature
   void refuse(const std::string& topic, std::string why) { plan_.refused.emplace(topic, std::move(why)); }
   void refuse_left_over();
   void refuse_leaderless(const control::TopicImage& topic);
@@ -36,9 +42,23 @@ class Planner {
   void offer_return(const PlannedTopic& planned, const control::TopicImage& topic);
   std::string fault_of(const MirrorTopic* record, const PlannedTopic& planned, bool exists) const;
   void rejoin(const MirrorTopic& record, const PlannedTopic& planned, const control::TopicImage& topic);
+  std::string why_deleted_mirror_waits(const MirrorTopic& record, const PlannedTopic& planned);
+  MirrorSettings settings_for(const PlannedTopic& planned, MirrorTopic& record) const;
   std::optional<std::string> own_setting(const std::string& topic, std::string_view name) const;
+  std::string default_setting(std::string_view name) const;
+  std::string setting_in_force(const std::string& topic, std::string_view name) const;
+  bool has_policy(const std::string& topic, std::string_view word) const;  // in cleanup.policy
   void follow_configs(const std::string& topic, const std::map<std::string, std::string>& settings);
-  void feed_mirror(const PlannedTopic& planned, const control::TopicImage& topic, const MirrorTopic& record);
+  void feed_mirror(const PlannedTopic& planned, const control::TopicImage& topic, const MirrorTopic& record,
+                   const TopicStart& start);
+
+  // Takes out of `settings` what would delete records that the mirror is meant to keep.
+  void protect_records(const PlannedTopic& planned, const MirrorTopic& record, MirrorSettings& settings);
+  bool is_set_by_operator(const PlannedTopic& planned, std::string_view name);
+  bool has_operators_retention(const PlannedTopic& planned);
+  void remember_retention(const PlannedTopic& planned, const MirrorSettings& settings);
+  void keep_limit(const PlannedTopic& planned, std::string_view name, MirrorSettings& settings);
+  void keep_history(const PlannedTopic& planned, const MirrorTopic& record, MirrorSettings& settings);
 
   void gather(const PlannedTopic& planned);
   std::string fault_of_target(const PlannedTopic& planned, const control::TopicImage* topic) const;
@@ -47,10 +67,31 @@ class Planner {
   bool refuses_name(const std::string& name);
   void want_topic(const std::string& name, size_t partitions);
 
+  bool has_accounts(const FlowDefinition& flow) const;
+  AccountName account_name(const ChosenTopic& chosen) const;
+  Account* account_of(const PlannedTopic& planned);  // null if its flow has no accounts
+  void open_account(const PlannedTopic& planned);
+  void bind_account(Account& account, const PlannedTopic& planned, const control::TopicImage& topic);
+  void want_starts(const PlannedTopic& planned);
+  void resolve_starts(Generation& present, const PlannedTopic& planned);
+  // Returns null until the account and the start points are stored.
+  std::optional<TopicStart> accounted_start(const PlannedTopic& planned, const control::TopicImage& topic);
+  bool is_selected(const AccountName& name) const;
+  void miss_source(const AccountName& name, Account& account);
+  void settle_generations(const AccountName& name, Account& account);
+  void drop_gaps(const AccountName& name);
+  void close_accounts();
+  void note_flows();
+
   const LinkDefinition& link_;
   const SourceCatalog& source_;
   const Destination& here_;
   const control::ConfigMap* const settings_;
+  const bool keeps_accounts_;
+  const LinkAccounts stored_;
+  std::map<AccountName, Account> accounts_;  // as they should be
+  std::set<AccountName> chosen_;
+  bool is_fed_ = false;  // of the topic that is being planned
   StartPoints starts_;
   std::set<std::string> planned_;                // names here, whatever came of them
   std::map<std::string, GatherLayout> layouts_;  // to write, by topic

@@ -35,9 +35,13 @@ bool RecordSelector::judge(const wire::BatchView& batch, const wire::RecordView&
   if (!question.times.contains(time)) return true;
   Verdict verdict = Verdict::kKeep;
   if (question.filter != nullptr) {
-    verdict = question.filter->evaluate(
-        {&record, time, question.partition, batch.base_offset() + record.offset_delta, {}, question.schemas},
-        scratch_);
+    const FilteredRecord filtered{
+        &record, time, question.partition, batch.base_offset() + record.offset_delta, {}, question.schemas};
+    if (question.keeps_tombstones && !record.value && record.key) {
+      verdict = question.filter->may_concern(filtered, scratch_) ? Verdict::kKeep : Verdict::kDrop;
+    } else {
+      verdict = question.filter->evaluate(filtered, scratch_);
+    }
   }
   if (verdict == Verdict::kUnparsable) {
     ++unparsable_;

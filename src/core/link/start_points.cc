@@ -46,7 +46,11 @@ std::string choice_of(const FlowDefinition& flow) {
 }  // namespace
 
 StartAt TopicStart::of(size_t partition) const {
-  if (partition >= ends.size()) return others;
+  if (partition >= ends.size()) {
+    StartAt start = others;
+    if (partition < first_seen.size()) start.first_seen = first_seen[partition];
+    return start;
+  }
   if (ends[partition] < 0) return {.kind = StartAt::Kind::kLatest};
   return {.kind = StartAt::Kind::kOffset, .offset = ends[partition]};
 }
@@ -104,15 +108,19 @@ Rewind read_rewind(std::string_view link, std::string_view flow, const control::
 }
 
 Offset first_offset(const StartAt& start, Offset source_start, Offset source_end, Offset at_time) {
+  const Offset earliest = start.first_seen < 0 ? source_start : std::min(start.first_seen, source_start);
   switch (start.kind) {
     case StartAt::Kind::kEarliest:
-      return source_start;
+      return earliest;
     case StartAt::Kind::kLatest:
       return source_end;
-    case StartAt::Kind::kTime:
-      return at_time >= 0 ? at_time : source_end;
+    case StartAt::Kind::kTime: {
+      // Only an older record that is still there shows that the deleted ones were too old.
+      const Offset first = at_time >= 0 ? at_time : source_end;
+      return first > source_start ? first : earliest;
+    }
     case StartAt::Kind::kOffset:
-      return std::clamp(start.offset, source_start, std::max(source_start, source_end));
+      return std::min(start.offset, std::max(source_start, source_end));
   }
   return source_start;
 }

@@ -48,9 +48,6 @@ std::optional<std::string> within_bounds(const std::string& name, const std::str
 
 MirrorSettings adapt_settings(const std::map<std::string, std::string>& there) {
   MirrorSettings here;
-  const auto remark = [&](const std::string& text) {
-    here.remark += (here.remark.empty() ? "" : "; ") + text;
-  };
   for (const auto& [name, value] : there) {
     if (auto normal = config::normalize_topic_config(name, value)) {
       here.values.emplace(name, std::move(*normal));
@@ -59,9 +56,10 @@ MirrorSettings adapt_settings(const std::map<std::string, std::string>& there) {
     const auto nearest = within_bounds(name, value);
     if (nearest && config::normalize_topic_config(name, *nearest)) {
       here.values.emplace(name, *nearest);
-      remark(fmt::format("{} is {} instead of {}, which is not allowed here", name, *nearest, value));
+      here.add_remark(
+          fmt::format("{} is {} instead of {}, which is not allowed here", name, *nearest, value));
     } else {
-      remark(fmt::format("{}={} is not valid here, so the default is used", name, value));
+      here.add_remark(fmt::format("{}={} is not valid here, so the default is used", name, value));
     }
   }
   return here;

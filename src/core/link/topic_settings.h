@@ -11,6 +11,8 @@ struct MirrorSettings {
   std::map<std::string, std::string> values;  // in normal form
   std::string remark;                         // what differs from the source, and why; empty if nothing does
   bool has_own_retention = false;
+
+  void add_remark(const std::string& text) { remark += (remark.empty() ? "" : "; ") + text; }
 };
 
 // The source's settings must be known. A number out of range becomes the nearest allowed one. Other invalid

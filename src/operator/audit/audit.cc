@@ -25,7 +25,7 @@ void do_job(Job& job, const Scope& scope) {
 }
 
 void do_side_by_side(std::vector<Job>& jobs, const std::function<void(Job&)>& work) {
-  constexpr size_t kMostThreads = 16;
+  constexpr size_t kMostThreads = 64;  // so that the deadlines of silent clusters run at the same time
   std::atomic<size_t> next = 0;
   std::vector<std::future<void>> threads(std::min(jobs.size(), kMostThreads));
   for (auto& thread : threads) {

@@ -13,10 +13,34 @@ void Copy::look() {
   const auto found = find_progress();
   obstacle_ = found ? "" : found.error().message;
   if (!found) return;
-  reached_ = found->reached < 0 ? log_.start : found->reached;
+  reached_ = found->reached < 0 ? first_owed() : found->reached;
   is_final_ = found->is_final;
   progress_ = found->steps;
   first_progress_ = std::min(first_progress_, progress_);
+}
+
+const link::Generation* Copy::generation() const {
+  const auto account = route_.accounts.topics.find(account_name());
+  if (account == route_.accounts.topics.end()) return nullptr;
+  const link::Generation& last = account->second.generations.back();
+  return last.topic_id == subject_.topic_id ? &last : nullptr;
+}
+
+Offset Copy::first_owed() const {
+  const Offset seen = generation() != nullptr ? generation()->start_of(static_cast<size_t>(id_.second)) : -1;
+  const bool counts = seen >= 0 && flow_.start.kind == link::StartAt::Kind::kEarliest && !flow_.archive;
+  return counts ? std::min(seen, log_.start) : log_.start;
+}
+
+// A topic that is newer than its flow is owed from its first record on.
+void Copy::check_late_start() {
+  const link::Generation* own = generation();
+  if (own == nullptr || own->late_ms == 0 || route_.accounts.waiver.covers(own->late_ms) || flow_.archive)
+    return;
+  const Range early = reach().within({0, own->start_of(static_cast<size_t>(id_.second))});
+  if (early.empty()) return;
+  report(Kind::kMissing, Stage::kLink, early, "the source deleted them before the link first saw the topic");
+  note_missed(early);
 }
 
 const ops::LinkPartition* Copy::status() const {
@@ -146,7 +170,7 @@ Status Copy::check_passed() {
     add(ledger);
     for (Tally& tally : tallies_) ledger.add_to(tally);
   }
-  return {};
+  return compare_deletions();
 }
 
 void Copy::check() {
@@ -155,6 +179,7 @@ void Copy::check() {
   for (const Log::Hour& hour : log_.hours)
     tallies_.push_back({subject_, archive::floor_to_hour(hour.time, {}), hour.offsets,
                         hour.offsets.within(judged()).size()});
+  check_late_start();
   if (const Status checked = check_passed(); !checked)
     report(Kind::kUnchecked, Stage::kCentre, judged(), checked.error().message);
   check_rest();

@@ -5,6 +5,7 @@
 
 #include "gathered_log.h"
 #include "ledger.h"
+#include "tributary/link/account.h"
 #include "tributary/link/definition.h"
 #include "tributary/ops/links.h"
 
@@ -16,6 +17,8 @@ struct Route {
   const Scope& scope;
   Audit& audit;
   ops::LinkStatus status = {};
+  link::LinkAccounts accounts = {};
+  bool source_has_archive = false;
   Logs here = {};  // the partitions that the link writes to, when it was last looked at
   std::map<PartitionId, GatheredLog> gathered = {};
   std::map<std::pair<PartitionId, TimestampMs>, Offset> found_here = {};  // the first record of that time
@@ -48,6 +51,7 @@ class Copy {
   virtual Result<Range> check_offsets() = 0;
   virtual Status owe_deleted(Range range, Ledger& ledger) = 0;
   virtual Status compare(Ledger& ledger) = 0;  // the records of its window
+  virtual Status compare_deletions() { return {}; }
 
   void report(Kind kind, Stage stage, Range offsets, std::string reason);
   // Names the records in a range that the target cannot have. `owe` reads a part of it.
@@ -63,6 +67,8 @@ class Copy {
   // The span, and the earlier offsets if the source has no record that proves them to be older.
   Range reach() const { return {log_.span.from > log_.start ? log_.span.from : 0, log_.span.until}; }
   void note_missed(Range offsets);
+  link::AccountName account_name() const { return {subject_.link, subject_.into, subject_.topic}; }
+  const link::Generation* generation() const;  // null if the source's topic has no account
 
   Route& route_;
   const link::FlowDefinition& flow_;
@@ -75,6 +81,8 @@ class Copy {
 
  private:
   std::string standstill() const;
+  Offset first_owed() const;
+  void check_late_start();
   void check_rest();
   Result<Range> not_expired(Range deleted);
   Status check_passed();

@@ -1,6 +1,9 @@
 // A gathering says in its positions what it has read, kept and missed. A restored source has several streams
 // of positions: its own, and those of its ancestors, which count as far as they had the same records.
+#include <fmt/ranges.h>
+
 #include "copy.h"
+#include "erased_keys.h"
 #include "tributary/link/gather_source.h"
 
 namespace tributary::audit {
@@ -54,6 +57,7 @@ class GatheredCopy final : public Copy {
   Result<bool> is_wanted(const Record& record, const RecordReader& reader, const link::Omissions& omitted);
   Status owe_deleted(Range range, Ledger& ledger) override;
   Status compare(Ledger& ledger) override;
+  Status compare_deletions() override;
   Status walk_through(GatheredLog& log, Offset from, Ledger& ledger);
   Status compare_part(const SourcePosition& position, int64_t first_delta, Walk& walk);
 
@@ -337,6 +341,31 @@ Status GatheredCopy::compare(Ledger& ledger) {
     from = std::min(from, crossing.at);
   }
   for (const auto& [log, from] : beginnings) TRIBUTARY_TRY(walk_through(*log, from, ledger));
+  return {};
+}
+
+Status GatheredCopy::compare_deletions() {
+  if (!cleanup_.is_compacted || flow_.end) return {};
+  TRIBUTARY_ASSIGN(const Cleanup there, route_.source.cleanup(id_.first));
+  std::map<GatheredLog*, Offset> reached;
+  for (const Stream& stream : streams_) {
+    if (stream.shared > 0) reached[stream.log] = std::max(reached[stream.log], stream.read().until);
+  }
+  for (const auto& [log, until] : reached) {
+    const auto shared = [this](const link::SourceKey& key) { return shared_with(key).value_or(0); };
+    TRIBUTARY_ASSIGN(const auto erased, find_erased_keys({*log, route_.source, id_, shared,
+                                                          rules_.filter ? &*rules_.filter : nullptr, until,
+                                                          there.is_compacted && !there.expires_after_ms}));
+    if (erased.empty()) continue;
+    const std::string reason = fmt::format(
+        "the source has deleted keys that {}-{} still serves, at its offsets {}{}; write their tombstones "
+        "again",
+        log->id().first, log->id().second,
+        fmt::join(std::span(erased).first(std::min<size_t>(erased.size(), 20)), ", "),
+        erased.size() > 20 ? " and more" : "");
+    route_.audit.findings.push_back(
+        {Kind::kMissing, Stage::kCentre, subject_, {}, reason, std::ssize(erased)});
+  }
   return {};
 }
 

@@ -1,6 +1,8 @@
 // Compares the logs of a cluster with its hourly files. A row counts for a record if it has its partition,
 // offset and timestamp: earlier topics of the same name can have other rows at the same offsets. So can
 // a log that was cut. Its rows are no doubles, but they count for records that came again and got no new row.
+#include <ranges>
+
 #include "hourly_listing.h"
 #include "ledger.h"
 #include "log_reader.h"
@@ -51,6 +53,8 @@ class FilesOfPartition {
   Result<bool> compare(Range range, bool counts);
   Status examine(Range range, bool is_overlap);
   Status check_names();
+  bool has_all_files(const archive::FilesNote& note) const;
+  Status check_notes(size_t first_finding);
   void check_rest();
 
   HourlyPlace& place_;
@@ -150,6 +154,41 @@ Status FilesOfPartition::check_names() {
   return {};
 }
 
+// With --from, the folders of much earlier hours are not listed, and their rows are not asked for.
+bool FilesOfPartition::has_all_files(const archive::FilesNote& note) const {
+  const auto is_of_group = [&](const HourlyFile& file) {
+    return file.tag == note.tag && !file.offsets.within({note.from, note.until}).empty();
+  };
+  const auto first = archive::hour_of(place_.scope.from.value_or(0), place_.zone);
+  if (!place_.scope.from || (!note.hours.empty() && *note.hours.begin() >= first))
+    return std::cmp_greater_equal(std::ranges::count_if(files_, is_of_group), note.count);
+  return std::all_of(note.hours.lower_bound(first), note.hours.end(), [&](archive::Hour hour) {
+    return std::ranges::any_of(std::ranges::equal_range(files_, hour, {}, &HourlyFile::hour), is_of_group);
+  });
+}
+
+// Late records have files in the folders of earlier hours, which only the note of their group names.
+Status FilesOfPartition::check_notes(size_t first_finding) {
+  if (judged().empty()) return {};
+  const archive::PartitionAddress address{subject_.cluster_id, subject_.topic, subject_.topic_id,
+                                          subject_.partition};
+  TRIBUTARY_ASSIGN(const auto notes, list_file_notes(place_.side, address, judged().from));
+  std::vector<Range> named;
+  for (const Finding& finding : std::span(place_.audit.findings).subspan(first_finding))
+    named.push_back(finding.offsets);
+  for (const archive::FilesNote& note : notes | std::views::reverse) {
+    if (has_all_files(note)) continue;
+    for (const Range& range : without(judged().within({note.from, note.until}), named)) {
+      const Range first = range.within({0, range.from + kQuickOffsets});
+      TRIBUTARY_TRY(compare(first, false));
+      if (first != range)
+        place_.report(Kind::kUnchecked, subject_, {first.until, range.until},
+                      "a file with rows of these offsets is gone; --deep names the records");
+    }
+  }
+  return {};
+}
+
 // The offsets that have not had their turn.
 void FilesOfPartition::check_rest() {
   const Range rest = log_.span.within({filed_.until, INT64_MAX});
@@ -173,7 +212,9 @@ void FilesOfPartition::check() {
                         hour.offsets.within(judged()).size()});
     tallies_.back().files = std::ssize(files_of(hour));
   }
-  Status checked = place_.scope.is_deep ? Status{} : check_names();
+  const size_t first_finding = place_.audit.findings.size();
+  Status checked =
+      place_.scope.is_deep ? Status{} : check_names().and_then([&] { return check_notes(first_finding); });
   Range rest = judged();
   while (place_.scope.is_deep && checked && !rest.empty()) {
     checked = compare(rest.within({0, rest.from + kWindow}), true).map([&](bool) { rest.from += kWindow; });
@@ -222,7 +263,8 @@ Status check_topic(HourlyPlace& place, Subject subject, const Logs& logs) {
   subject.topic_id = topic->id;
   for (const client::PartitionInfo& partition : topic->partitions) {
     const reports::Address address{subject.cluster_id, topic->name, topic->id, partition.index};
-    TRIBUTARY_ASSIGN(const auto told, ops::ask_archive(place.side.session(), reports::kFiled, address));
+    const auto ask = [&] { return ops::ask_archive(place.side.session(), reports::kFiled, address); };
+    TRIBUTARY_ASSIGN(const auto told, place.side.ask_store(ask));
     filed[partition.index] = {told.until, LeaderEpoch{told.epoch}};
   }
   TRIBUTARY_ASSIGN(auto files, sort_files(place, subject));
@@ -240,12 +282,17 @@ Status check_cluster(HourlyPlace& place, Subject subject) {
   std::optional<Error> unreached;
   TRIBUTARY_ASSIGN(place.status, ops::read_archive_status(place.side.session(), &unreached));
   if (place.status.cluster_id.empty()) return {};
+  // The audit of its link reports a source that stands still. It delays only _SUCCESS, and no file.
+  std::erase_if(place.status.faults,
+                [](const ops::ArchiveFault& fault) { return fault.kind == "hourly_source"; });
   const auto answer = ops::ask_archive(place.side.session(), reports::kHourlyTopics);
   const auto is_hourly = [](const ops::ArchiveTopicLag& topic) { return topic.hourly_complete.has_value(); };
   const bool is_too_old = !answer && answer.error().code == Errc::kUnsupported && place.status.faults.empty();
   if (is_too_old && std::ranges::none_of(place.status.topics, is_hourly)) return {};
   if (!answer) return tl::unexpected(answer.error());
-  const std::set topics(answer->items.begin(), answer->items.end());
+  const std::set topics = place.scope.filed_topics.empty()
+                              ? std::set(answer->items.begin(), answer->items.end())
+                              : place.scope.filed_topics;
   if (topics.empty()) return {};
   place.folder = answer->folder.value_or("");
   TRIBUTARY_ASSIGN(place.zone, archive::load_zone(answer->zone));

@@ -7,6 +7,14 @@
 #include "tributary/ops/archives.h"
 
 namespace tributary::audit {
+namespace {
+
+Result<reports::Page> list_page(Side& side, const std::string& prefix, const std::string& after) {
+  return side.ask_store(
+      [&] { return ops::ask_archive(side.session(), reports::kListObjects, {prefix, after}); });
+}
+
+}  // namespace
 
 std::optional<HourlyFile> parse_hourly_file(std::string_view path, std::string_view topic) {
   static const re2::RE2 kHidden(R"((?:^|/)[_.][^/]*/|/[_.][^/]*$|/$)");
@@ -72,8 +80,7 @@ Result<std::vector<HourlyFile>> list_hourly_files(Side& side, const std::string&
     const std::string prefix = base + (layout == archive::HourlyLayout::kHive ? "dt=" : "hourly/");
     std::string after = first ? folder + archive::hour_folder(topic, *first, layout) : "";
     do {
-      TRIBUTARY_ASSIGN(const auto page,
-                       ops::ask_archive(side.session(), reports::kListObjects, {prefix, after}));
+      TRIBUTARY_ASSIGN(const auto page, list_page(side, prefix, after));
       for (const auto& [key, size] : page.items) {
         auto file = parse_hourly_file(std::string_view(key).substr(base.size()), topic);
         if (!file) continue;
@@ -87,10 +94,30 @@ Result<std::vector<HourlyFile>> list_hourly_files(Side& side, const std::string&
   return files;
 }
 
+// The listing begins with the last group.
+Result<std::vector<archive::FilesNote>> list_file_notes(Side& side, const archive::PartitionAddress& address,
+                                                        Offset from) {
+  std::vector<archive::FilesNote> notes;
+  std::string after;
+  do {
+    TRIBUTARY_ASSIGN(const auto page, list_page(side, archive::decisions_folder(address), after));
+    const size_t before = notes.size();
+    for (const auto& [key, size] : page.items) {
+      auto note = archive::FilesNote::parse(key);
+      if (note && note->until <= from) return notes;
+      if (note) notes.push_back(std::move(*note));
+    }
+    after = notes.size() > before ? page.next : "";  // the others are those of earlier versions
+  } while (!after.empty());
+  return notes;
+}
+
 Result<FileContent> read_hourly_file(Side& side, const HourlyFile& file, Range offsets,
                                      const std::function<void(Offset, TimestampMs)>& visit) {
   const reports::SomeRows asked{file.key, file.size, file.partition, offsets.from, offsets.until};
-  TRIBUTARY_ASSIGN(const auto rows, ops::ask_archive(side.session(), reports::kFileRows, asked));
+  TRIBUTARY_ASSIGN(const auto rows, side.ask_store([&] {
+    return ops::ask_archive(side.session(), reports::kFileRows, asked);
+  }));
   FileContent content{rows.damage, {}};
   for (const auto& [partition, span] : rows.spans)
     content.spans[partition] = {span.from, std::min(span.until, INT64_MAX - 1) + 1};

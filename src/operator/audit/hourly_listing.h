@@ -1,6 +1,7 @@
 // The hourly files of a topic, as brokers list and read them for an audit.
 #pragma once
 #include "side.h"
+#include "tributary/archive/hourly_group.h"
 
 namespace tributary::audit {
 
@@ -24,6 +25,10 @@ std::optional<HourlyFile> parse_hourly_file(std::string_view path, std::string_v
 Result<std::vector<HourlyFile>> list_hourly_files(Side& side, const std::string& folder,
                                                   const std::string& topic,
                                                   std::optional<archive::Hour> first);
+
+// Returns the notes of the groups that have offsets from `from` on.
+Result<std::vector<archive::FilesNote>> list_file_notes(Side& side, const archive::PartitionAddress& address,
+                                                        Offset from);
 
 struct FileContent {
   std::string damage;              // why it cannot be read

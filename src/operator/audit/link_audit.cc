@@ -1,8 +1,6 @@
-#include "copy.h"
+#include "owed_topics.h"
 #include "stages.h"
-#include "tributary/link/plan.h"
 #include "tributary/ops/archive_hold.h"
-#include "tributary/ops/link_schemas.h"
 
 namespace tributary::audit {
 namespace {
@@ -26,12 +24,12 @@ class LinkAudit {
 
  private:
   Status read_link();
-  std::vector<link::ChosenTopic> choose_topics();
+  std::vector<OwedTopic> choose_topics();
   bool came_from_target(const std::string& topic) const;
-  std::string mirror_of(const link::ChosenTopic& chosen) const;
-  Subject subject_of(const link::ChosenTopic& chosen) const;
-  std::string why_it_waits(const link::ChosenTopic& chosen) const;
-  void add_copies(const link::ChosenTopic& chosen, const Logs& logs);
+  std::string mirror_of(const OwedTopic& chosen) const;
+  Subject subject_of(const OwedTopic& chosen) const;
+  std::string why_it_waits(const OwedTopic& chosen) const;
+  void add_copies(const OwedTopic& chosen, const Logs& logs);
   Status wait_for_copies();
   void find_hours_here();
 
@@ -46,37 +44,17 @@ Status LinkAudit::read_link() {
   TRIBUTARY_TRY(route_.target.refresh());
   std::optional<Error> unreached;
   TRIBUTARY_ASSIGN(route_.status, ops::find_link(route_.target.session(), subject_.link, &unreached));
+  route_.accounts = link::LinkAccounts::read(subject_.link, &route_.target.settings());
   return {};
 }
 
-std::vector<link::ChosenTopic> LinkAudit::choose_topics() {
-  link::SourceCatalog catalog;
-  for (const client::TopicInfo& topic : route_.source.metadata().topics) {
-    if (!topic.internal) catalog.topics[topic.name];
-  }
-  std::vector<link::ChosenTopic> chosen = link::choose_topics(definition_, catalog);
-  std::erase_if(chosen, [&](const link::ChosenTopic& one) {
-    return ops::spares_schemas(route_.status, definition_.flows[one.flow], one.topic, one.into);
-  });
-  std::set<std::string> left_out = route_.target.place().links.at(subject_.link);
-  for (const auto& [name, record] : route_.target.mirrors()) {
-    if (record.link == subject_.link && link::is_copied(record.state) && route_.target.topic(name) != nullptr)
-      left_out.insert(record.topic);
-  }
-  for (const link::ChosenTopic& one : chosen) left_out.erase(one.topic);
-  for (const std::string& topic : left_out) {
-    Subject subject = subject_;
-    subject.topic = topic;
-    leave_unchecked(subject,
-                    catalog.topics.contains(topic)
-                        ? "no flow of the running link selects the topic; see 'tributary platform status'"
-                        : "the source does not have the topic");
-  }
-  for (const link::ChosenTopic& one : chosen) {
+std::vector<OwedTopic> LinkAudit::choose_topics() {
+  std::vector<OwedTopic> chosen = find_owed_topics(route_, definition_, subject_);
+  for (const OwedTopic& one : chosen) {
     std::string why = came_from_target(one.topic) ? why_it_waits(one) : "";
     if (!why.empty()) leave_unchecked(subject_of(one), std::move(why));
   }
-  std::erase_if(chosen, [this](const link::ChosenTopic& one) { return came_from_target(one.topic); });
+  std::erase_if(chosen, [this](const OwedTopic& one) { return came_from_target(one.topic); });
   return chosen;
 }
 
@@ -88,19 +66,19 @@ bool LinkAudit::came_from_target(const std::string& topic) const {
 }
 
 // After a failback, the mirror has its old name, whatever the flow says.
-std::string LinkAudit::mirror_of(const link::ChosenTopic& chosen) const {
+std::string LinkAudit::mirror_of(const OwedTopic& chosen) const {
   const auto copies_it = [&](const link::MirrorTopic* record) {
     return record != nullptr && record->link == subject_.link && record->topic == chosen.topic;
   };
   if (copies_it(route_.target.mirror(chosen.into))) return chosen.into;
   for (const auto& [name, record] : route_.target.mirrors()) {
-    if (copies_it(&record) && record.flow == definition_.flows[chosen.flow].name) return name;
+    if (copies_it(&record) && record.flow == chosen.flow->name) return name;
   }
   return chosen.into;
 }
 
-Subject LinkAudit::subject_of(const link::ChosenTopic& chosen) const {
-  const link::FlowDefinition& flow = definition_.flows[chosen.flow];
+Subject LinkAudit::subject_of(const OwedTopic& chosen) const {
+  const link::FlowDefinition& flow = *chosen.flow;
   const client::TopicInfo& topic = *route_.source.topic(chosen.topic);
   Subject subject = subject_;
   subject.flow = flow.name;
@@ -112,9 +90,9 @@ Subject LinkAudit::subject_of(const link::ChosenTopic& chosen) const {
 
 // No link copies a topic that came from its target. Returns why that keeps records from the target; empty if
 // it is by design, as on the way back.
-std::string LinkAudit::why_it_waits(const link::ChosenTopic& chosen) const {
+std::string LinkAudit::why_it_waits(const OwedTopic& chosen) const {
   const Place &source = route_.source.place(), &target = route_.target.place();
-  if (definition_.flows[chosen.flow].mode == link::FlowMode::kMirror) {
+  if (chosen.flow->mode == link::FlowMode::kMirror) {
     const std::string into = mirror_of(chosen);
     const link::MirrorTopic* here = route_.target.mirror(into);
     if (here == nullptr || here->link != subject_.link || link::has_left_its_source(here->state) ||
@@ -139,8 +117,8 @@ std::string LinkAudit::why_it_waits(const link::ChosenTopic& chosen) const {
       chosen.into, record.link, chosen.topic, source.name);
 }
 
-void LinkAudit::add_copies(const link::ChosenTopic& chosen, const Logs& logs) {
-  const link::FlowDefinition& flow = definition_.flows[chosen.flow];
+void LinkAudit::add_copies(const OwedTopic& chosen, const Logs& logs) {
+  const link::FlowDefinition& flow = *chosen.flow;
   const bool is_mirror = flow.mode == link::FlowMode::kMirror;
   const client::TopicInfo& topic = *route_.source.topic(chosen.topic);
   Subject subject = subject_of(chosen);
@@ -214,15 +192,20 @@ Status LinkAudit::run() {
     return fail(Errc::kBusy, fmt::format("the link is {}: {}", route_.status.state, route_.status.reason));
   definition_ = std::move(*definition);
 
-  const std::vector<link::ChosenTopic> chosen = choose_topics();
+  const std::vector<OwedTopic> chosen = choose_topics();
   std::set<std::string> topics;
-  for (const link::ChosenTopic& one : chosen) topics.insert(one.topic);
+  for (const OwedTopic& one : chosen) topics.insert(one.topic);
   Logs logs = route_.source.logs(topics);
   route_.source.cut_into_hours(logs, route_.scope, {});
-  for (const link::ChosenTopic& one : chosen) add_copies(one, logs);
+  for (const OwedTopic& one : chosen) add_copies(one, logs);
+  const std::vector<GoneTopic> gone = find_gone_topics(route_, definition_, subject_);
+  for (const GoneTopic& one : gone) into_.insert(one.owed.into);
   TRIBUTARY_TRY(wait_for_copies().map_error(of(route_.target)));
   find_hours_here();
   for (const auto& copy : copies_) copy->check();
+  for (const GoneTopic& one : gone) check_gone_topic(route_, one, subject_);
+  for (const auto& [key, fault] : route_.accounts.unreadable)
+    leave_unchecked(subject_, fmt::format("the setting {} cannot be read: {}", key, fault));
   return {};
 }
 

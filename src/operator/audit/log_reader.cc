@@ -11,7 +11,10 @@ Status BatchReader::fetch() {
   if (range_.leader < 0) return fail(Errc::kIo, "it has no leader");
   rest_ = {};
   const auto most = static_cast<int32_t>(std::clamp(bytes_, kLeastBytes, kMostBytes));
-  TRIBUTARY_ASSIGN(answer_, ops::fetch_once(side_.session().cluster(), range_, most, client::Views::kOwned));
+  const auto ask = [&] {
+    return ops::fetch_once(side_.session().cluster(), range_, most, client::Views::kOwned);
+  };
+  TRIBUTARY_ASSIGN(answer_, side_.ask_once_more(range_.leader, ask));
   const auto& data = (*answer_)->responses.front().partitions.front();
   if (data.error_code == wire::ErrorCode::kOffsetOutOfRange) {
     TRIBUTARY_ASSIGN(const Offset start, side_.look_up(range_.partition, ops::kEarliest));
@@ -38,7 +41,7 @@ Result<std::optional<wire::BatchView>> BatchReader::next() {
   while (range_.from < range_.until) {
     const auto batch = wire::BatchView::parse(rest_);
     if (!batch) {
-      if (!end) end = side_.session().cluster().deadline();
+      if (!end) end = side_.deadline_for(side_.leader(range_.partition));
       const Status fetched = fetch();
       if (fetched) end.reset();
       if (!fetched &&

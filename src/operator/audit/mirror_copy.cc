@@ -17,6 +17,7 @@ class MirrorCopy final : public Copy {
   Result<Progress> find_progress() override;
   Result<Offset> beginning();
   void check_gaps(Offset start);
+  void check_unrecorded_gaps(Offset start);
   Status compare_hours(Range held);
   Result<Range> check_offsets() override;
   Status owe_deleted(Range range, Ledger& ledger) override { return owe_all(range, Debt::kDeleted, ledger); }
@@ -90,9 +91,24 @@ Result<Offset> MirrorCopy::beginning() {
   return is_known ? ends[index].get<Offset>() : INT64_MAX;
 }
 
-// A mirror that skips deleted records begins anew behind them. Only its present leader knows of that, and
-// it names only the last gap.
 void MirrorCopy::check_gaps(Offset start) {
+  const link::MirrorGaps gaps = route_.accounts.gaps_of(account_name(), id_.second);
+  if (gaps.spans.empty() &&
+      (!route_.accounts.topics.contains(account_name()) || (status() && status()->lost > 0)))
+    return check_unrecorded_gaps(start);
+  for (const auto& [from, until] : gaps.spans) {
+    const Range skipped = Range{from, until}.within(reach());
+    if (skipped.empty()) continue;
+    const bool is_exact = from >= gaps.merged_until;
+    report(is_exact ? Kind::kMissing : Kind::kUnchecked, Stage::kLink, skipped,
+           is_exact ? "the source deleted them before the link could read them"
+                    : "the mirror has skipped some of them, in too many gaps to name each");
+    if (is_exact) note_missed(skipped);
+  }
+}
+
+// With brokers of earlier versions, only the mirror's present leader knows of gaps, and names only the last.
+void MirrorCopy::check_unrecorded_gaps(Offset start) {
   const int64_t lost = status() != nullptr ? status()->lost : 0;
   const std::string reason = status() != nullptr ? status()->reason : "";
   static const re2::RE2 kLastGap(R"(the source deleted offsets (\d{1,18}) to (\d{1,18}))");

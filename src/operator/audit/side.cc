@@ -31,20 +31,25 @@ std::optional<TimestampMs> add_hour(Log& log, const Side::Found& found, Timestam
 
 }  // namespace
 
-Result<std::map<std::string, std::string>> Side::read_settings(const std::string& topic) {
+Result<client::Metadata> Side::read_metadata() {
+  return ask_once_more(kAnyBroker, [this] { return session_.cluster().metadata(std::nullopt); });
+}
+
+Result<control::ConfigMap> Side::read_settings(const std::string& topic) {
   using Type = ops::ConfigResource::Type;
   session_.report = {};
-  TRIBUTARY_ASSIGN(
-      const auto lists,
-      ops::describe_configs(session_, {{topic.empty() ? Type::kBroker : Type::kTopic, topic}}, {}));
+  const ops::ConfigResource resource{topic.empty() ? Type::kBroker : Type::kTopic, topic};
+  TRIBUTARY_ASSIGN(const auto lists, ask_once_more(kAnyBroker, [&] {
+                     return ops::describe_configs(session_, {resource}, {});
+                   }));
   if (session_.report.failed()) return fail(Errc::kUnsupported, session_.report.remarks().front().text);
-  std::map<std::string, std::string> settings;
+  control::ConfigMap settings;
   for (const ops::ConfigEntry& entry : lists.front()) settings[entry.name] = entry.value.value_or("");
   return settings;
 }
 
 Status Side::refresh() {
-  TRIBUTARY_ASSIGN(metadata_, session_.cluster().metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(metadata_, read_metadata());
   if (metadata_.cluster_id != place_.id)
     return fail(Errc::kExists,
                 fmt::format("the cluster at its address has the id {}, but the description says {}",
@@ -86,7 +91,8 @@ Result<Cleanup> Side::cleanup(const std::string& topic) {
     return settings["cleanup.policy"].find(word) != std::string::npos;
   };
   Cleanup cleanup{has_policy("compact"), {}, number("max.message.bytes")};
-  if (has_policy("delete") && number("retention.ms") >= 0) cleanup.expires_after_ms = number("retention.ms");
+  if (has_policy("delete")) cleanup.retention_ms = number("retention.ms");
+  if (cleanup.retention_ms >= 0) cleanup.expires_after_ms = cleanup.retention_ms;
   if (has_policy("delete") && number("retention.bytes") >= 0) cleanup.expires_after_ms = 0;
   return cleanups_[topic] = cleanup;
 }
@@ -99,7 +105,7 @@ int32_t Side::leader(const PartitionId& id) const {
 
 // A topic that was replaced meanwhile has no leaders, so that nobody takes its records for the old ones.
 Status Side::find_leaders() {
-  TRIBUTARY_ASSIGN(const client::Metadata now, session_.cluster().metadata(std::nullopt));
+  TRIBUTARY_ASSIGN(const client::Metadata now, read_metadata());
   for (client::TopicInfo& known : metadata_.topics) {
     const client::TopicInfo* same = now.find(known.name);
     for (client::PartitionInfo& partition : known.partitions) {
@@ -125,7 +131,8 @@ void Side::ask_leader(int32_t leader, const Times& times, ops::Isolation isolati
     found.insert_or_assign(id, fail(Errc::kBusy, "it has no leader"));
   }
   if (leader < 0) return;
-  const auto answer = session_.cluster().ask<wire::ListOffsetsResponse>(leader, request);
+  const auto answer = ask_once_more(
+      leader, [&] { return session_.cluster().ask<wire::ListOffsetsResponse>(leader, request); });
   if (!answer) {
     for (const auto& [id, time] : times) found.at(id) = tl::unexpected(answer.error());
     return;

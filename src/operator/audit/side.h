@@ -32,6 +32,7 @@ struct Cleanup {
   // Retention can delete records of this age. 0: any, because it goes by size. Null: none.
   std::optional<int64_t> expires_after_ms;
   int64_t max_message_bytes = 0;
+  int64_t retention_ms = -1;  // -1: no record is deleted for its age
 };
 
 class Side {
@@ -50,7 +51,31 @@ class Side {
   const link::MirrorTopic* mirror(const std::string& topic) const;
   link::Lineage lineage(const std::string& topic) const;  // begins with the topic itself, which must exist
   std::string setting(const std::string& key) const;      // of all brokers; empty if there is none
+  const control::ConfigMap& settings() const { return defaults_; }
   Result<Cleanup> cleanup(const std::string& topic);
+
+  // The store, and each broker, has one deadline. Once a call has waited that long in vain, all later ones
+  // fail at once.
+  template <typename Ask>
+  auto ask_store(Ask ask) {
+    return ask_once_more(kStore, ask);
+  }
+  template <typename Ask>
+  auto ask_once_more(int32_t broker, Ask ask) -> decltype(ask()) {
+    if (const auto silent = silent_.find(broker); silent != silent_.end())
+      return tl::unexpected(silent->second);
+    const auto begun = std::chrono::steady_clock::now();
+    auto answer = ask();
+    if (!answer && std::chrono::steady_clock::now() - begun >= place_.access.timeout / 2)
+      silent_.emplace(broker, answer.error());
+    return answer;
+  }
+
+  // For a silent broker, it leaves only the time to find a new leader.
+  client::Deadline deadline_for(int32_t broker) {
+    return silent_.contains(broker) ? std::chrono::steady_clock::now() + std::chrono::seconds(1)
+                                    : session_.cluster().deadline();
+  }
 
   int32_t leader(const PartitionId& id) const;
   Status find_leaders();
@@ -67,14 +92,18 @@ class Side {
   void cut_into_hours(Logs& logs, const Scope& scope, const archive::TimeZone& zone);
 
  private:
+  static constexpr int32_t kStore = -2, kAnyBroker = -3;
+
+  Result<client::Metadata> read_metadata();
   void ask_leader(int32_t leader, const Times& times, ops::Isolation isolation,
                   std::map<PartitionId, Result<Found>>& found);
-  Result<std::map<std::string, std::string>> read_settings(const std::string& topic);
+  Result<control::ConfigMap> read_settings(const std::string& topic);
 
   const Place& place_;
   ops::Session session_;
   client::Metadata metadata_;
-  std::map<std::string, std::string> defaults_;
+  std::map<int32_t, Error> silent_;
+  control::ConfigMap defaults_;
   std::map<std::string, link::MirrorTopic> mirrors_;
   std::map<std::string, Cleanup> cleanups_;
 };

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "folder_io.h"
+#include "shorter_retention.h"
 #include "tributary/base/text.h"
 #include "tributary/crypto/hash.h"
 
@@ -73,7 +74,8 @@ std::vector<std::string> lines_only_in(const std::string& text, const std::strin
 FileChange change_of(const File& file, const std::string& found, Action action) {
   if (action == Action::kUnchanged || action == Action::kCreated || !file.path.ends_with(".yaml"))
     return {file.path, action};
-  return {file.path, action, lines_only_in(found, file.text), lines_only_in(file.text, found)};
+  return {file.path, action, lines_only_in(found, file.text), lines_only_in(file.text, found),
+          find_shorter_retention(found, file.text)};
 }
 
 // One cluster goes and another comes. Under a new name it would get other secrets, volumes and mirrors.

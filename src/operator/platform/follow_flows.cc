@@ -89,6 +89,13 @@ class FlowWalk {
       if (reader_.has_errors() || origins.contains(hop.target) || !hop.patterns.match(topic)) continue;
       const bool mirrors = hop.flow->mode == link::FlowMode::kMirror;
       const std::string into = link::destination_of(*hop.link, *hop.flow, topic);
+      const Hop& first = *first_hops_.try_emplace({hop.link, topic, into}, &hop).first->second;
+      if (!mirrors && selects_more(*hop.flow, *first.flow))
+        reader_.warn_unless(
+            false, hop.position, fmt::format("flow {}", hop.flow->name),
+            fmt::format("does not copy {} into {}, because flow {} does so already; join their "
+                        "filters with 'or', or exclude the topic from one",
+                        topic, into, first.flow->name));
       if (is_declared) hop.target->copied_topics[cluster.name][topic] |= hop.flow->partitions.empty();
       path_.push_back({&cluster, topic, &hop});
       check_loop(hop, into);
@@ -136,6 +143,8 @@ class FlowWalk {
   std::map<std::string, std::vector<Hop>> hops_;  // by the name of their source
   Topics topics_;
   std::set<std::pair<const Cluster*, std::string>> declared_, seen_;
+  // The flow that copies, by link, source topic and target.
+  std::map<std::tuple<const link::LinkDefinition*, std::string, std::string>, const Hop*> first_hops_;
   std::vector<Step> path_;
   size_t copies_ = 0;
 };

@@ -23,6 +23,11 @@ Reply delete_link(Call& call) {
   return call.named(options.name).dry_run(options.dry_run).run(ops::link_delete, options);
 }
 
+Reply post_waive(Call& call) {
+  ops::LinkNameOptions options;
+  return call.named(options.name).dry_run(options.dry_run).run(ops::link_waive, options);
+}
+
 template <auto kOperation, typename Options = ops::LinkTopicsOptions>
 Reply post_to_link(Call& call) {
   Options options;
@@ -73,6 +78,7 @@ constexpr Route kLinkRoutes[] = {
     {"POST", "/v1/links/*/failback", "link failback",
      post_to_link<ops::link_failback, ops::LinkFailbackOptions>},
     {"POST", "/v1/links/*/rewind", "link rewind", post_rewind},
+    {"POST", "/v1/links/*/waive", "link waive", post_waive},
     {"POST", "/v1/replay", "replay", post_replay},
     {"POST", "/v1/restore", "restore", post_restore},
     {"GET", "/v1/archive", "archive status", without_options<ops::archive_status>},

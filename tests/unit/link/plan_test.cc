@@ -22,6 +22,7 @@ class PlanTest : public testing::Test {
  protected:
   void SetUp() override {
     source_.cluster_id = "edge";
+    source_.brokers[NodeId{11}] = {};
     source_.topics["t"] = topic(1, 2);
     for (const int32_t id : {1, 2}) {
       auto broker = control::broker_record(id);
@@ -33,6 +34,7 @@ class PlanTest : public testing::Test {
     SourceTopic topic{test_id(id), {}, std::map<std::string, std::string>{}};
     for (size_t i = 0; i < partitions; ++i)
       topic.partitions.push_back({NodeId{static_cast<int32_t>(11 + i)}, LeaderEpoch{3}});
+    topic.starts.emplace(partitions, 0);
     return topic;
   }
   void make_here(std::string_view name, std::vector<int32_t> leaders) {
@@ -47,9 +49,10 @@ class PlanTest : public testing::Test {
   void record(const std::string& topic, const MirrorTopic& mirror) {
     configure(ResourceType::kBroker, "", std::string(kMirrorConfigPrefix) + topic, to_json(mirror));
   }
-  // After the coordinator has noted the source and the layouts.
+  // After the coordinator has noted the source, the layouts, and the accounts of topics and then of flows.
   Plan plan() {
-    for (const auto& [name, value] : first_plan().notes) configure(ResourceType::kBroker, "", name, value);
+    for (int round = 0; round < 2; ++round)
+      for (const auto& [name, value] : first_plan().notes) configure(ResourceType::kBroker, "", name, value);
     return first_plan();
   }
   Plan first_plan() {
@@ -85,8 +88,10 @@ TEST_F(PlanTest, NewTopic_IsRecordedThenMadeThenFed) {
   step = plan();
   EXPECT_THAT(step.topics, IsEmpty());
   EXPECT_THAT(step.configs, IsEmpty());
-  EXPECT_THAT(step.feeds,
-              ElementsAre(Feed{0, "t", test_id(1), 1, NodeId{12}, LeaderEpoch{3}, test_id(50), 1}))
+  EXPECT_THAT(
+      step.feeds,
+      ElementsAre(
+          Feed{0, "t", test_id(1), 1, NodeId{12}, LeaderEpoch{3}, test_id(50), 1, false, {.first_seen = 0}}))
       << "the other partition is led elsewhere";
 }
 
@@ -151,7 +156,6 @@ TEST_F(PlanTest, MirrorDeletedHere_BeginsAnewWithTheSourcesNewTopic) {
 TEST_F(PlanTest, TopicDeletedAtTheSource_IsToldAsLongAsItsMirrorIsHere) {
   record("t", mirror_);
   source_.topics.clear();
-  source_.brokers[NodeId{11}] = {};
   EXPECT_THAT(plan().refused, IsEmpty()) << "nothing is left of it";
   make_here("t", {1, 1});
   EXPECT_THAT(plan().refused,
@@ -163,7 +167,6 @@ TEST_F(PlanTest, TopicDeletedAtTheSource_IsToldAsLongAsItsMirrorIsHere) {
 TEST_F(PlanTest, TopicThatNoFlowSelectsAnyMore_IsTold) {
   record("t", mirror_);
   make_here("t", {1, 1});
-  source_.brokers[NodeId{11}] = {};
   definition_ = R"({"bootstrap": "a:1", "flows": [{"topics": "other"}]})";
   EXPECT_THAT(plan().refused, ElementsAre(Pair("t", testing::HasSubstr("no flow of the link selects"))));
   MirrorTopic mirror = mirror_;
@@ -173,13 +176,12 @@ TEST_F(PlanTest, TopicThatNoFlowSelectsAnyMore_IsTold) {
 }
 
 TEST_F(PlanTest, FlowThatSelectsNoTopic_IsToldWithItsPattern) {
-  source_.brokers[NodeId{11}] = {};
   definition_ =
       R"({"bootstrap": "a:1", "flows": [{"topics": "t"}, {"name": "typo", "topics": ["tt", "u.*"]}]})";
-  EXPECT_THAT(plan().idle_flows,
+  EXPECT_THAT(plan().warnings,
               ElementsAre("flow typo matches no topic of the source (topics: tt, u.*); check the pattern"));
   source_.brokers.clear();
-  EXPECT_THAT(plan().idle_flows, IsEmpty()) << "who answers has only just started";
+  EXPECT_THAT(plan().warnings, IsEmpty()) << "who answers has only just started";
 }
 
 TEST_F(PlanTest, PartitionsWithoutLeaderHere_AreToldAndTheOthersFed) {
@@ -290,6 +292,8 @@ TEST_F(PlanTest, Configs_FollowTheSource_ButForThisClustersOwn) {
   configure(ResourceType::kTopic, "t", "retention.ms", "7");
   configure(ResourceType::kTopic, "t", "segment.ms", "8");
   configure(ResourceType::kTopic, "t", "min.insync.replicas", "1");
+  (*source_.topics["t"].configs)["retention.ms"] = "7";
+  EXPECT_EQ(plan().configs.size(), 1u);
   (*source_.topics["t"].configs)["retention.ms"] = "5";
   const Plan step = plan();
   ASSERT_EQ(step.configs.size(), 2u);
@@ -415,7 +419,6 @@ TEST_F(PlanTest, StartAtTheEnd_WaitsUntilThatIsWrittenDown) {
   definition_ =
       R"({"bootstrap": "a:1", "flows": [{"name": "f", "topics": "t", "mode": "gather", "into": "all",
                                          "start": "latest"}]})";
-  source_.brokers[NodeId{11}] = {};
   make_here("all", {1});
   Plan step = plan();
   EXPECT_THAT(step.feeds, IsEmpty());

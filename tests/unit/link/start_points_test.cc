@@ -79,12 +79,15 @@ TEST_F(StartPointsTest, OtherFlows_NeedNothingWrittenDown) {
   EXPECT_TRUE(configs_.empty());
 }
 
-TEST(StartPoints, FirstOffset_LiesWithinTheSource) {
+TEST(StartPoints, FirstOffset_IsBelowTheSourcesStartOnlyIfRecordsWereLost) {
   EXPECT_EQ(first_offset({}, 3, 9, -1), 3);
   EXPECT_EQ(first_offset({.kind = StartKind::kLatest}, 3, 9, -1), 9);
   EXPECT_EQ(first_offset({.kind = StartKind::kTime}, 3, 9, 5), 5);
   EXPECT_EQ(first_offset({.kind = StartKind::kTime}, 3, 9, -1), 9);
-  EXPECT_EQ(first_offset({.kind = StartKind::kOffset, .offset = 1}, 3, 9, -1), 3);
+  EXPECT_EQ(first_offset({.kind = StartKind::kOffset, .offset = 1}, 3, 9, -1), 1);
+  EXPECT_EQ(first_offset({.first_seen = 2}, 3, 9, -1), 2);
+  EXPECT_EQ(first_offset({.kind = StartKind::kTime, .first_seen = 2}, 3, 9, 3), 2);
+  EXPECT_EQ(first_offset({.kind = StartKind::kTime, .first_seen = 2}, 3, 9, 4), 4);
   EXPECT_EQ(first_offset({.kind = StartKind::kOffset, .offset = 20}, 3, 9, -1), 9);
 }
 

@@ -1,5 +1,7 @@
 #include "tributary/platform/folders.h"
 
+#include <gmock/gmock.h>
+
 #include <fstream>
 
 #include "descriptions.h"
@@ -21,7 +23,7 @@ class Folders : public testing::Test {
   static std::string told(const Result<std::vector<FileChange>>& changes) {
     if (!changes) return changes.error().message;
     std::string text;
-    for (const auto& [path, action, removed, added] : *changes) {
+    for (const auto& [path, action, removed, added, deletions] : *changes) {
       if (action != FileChange::Action::kUnchanged) text += fmt::format("{} {};", path, name_of(action));
     }
     return text;
@@ -56,6 +58,24 @@ TEST_F(Folders, Files_FollowTheDescription) {
   EXPECT_EQ(read("x/a") + read("b"), "21");
   std::filesystem::remove(folder_ / "b");
   EXPECT_EQ(write({{"x/a", "2"}}), "");
+}
+
+TEST_F(Folders, LowerRetention_IsAnnounced) {
+  using testing::ElementsAre, testing::IsEmpty, testing::StartsWith;
+  const auto deletions = [&](const std::string& text) {
+    return write_files(folder_, {{"eu.yaml", text}}, {}).value().front().deletions;
+  };
+  const auto with_flow = [](std::string_view more) {
+    return fmt::format("links:\n  us:\n    flows:\n      - {{topics: orders{}}}\n", more);
+  };
+  EXPECT_THAT(deletions("log.retention.ms: 1h\n"), IsEmpty()) << "a new cluster has no records";
+  EXPECT_THAT(deletions("log.retention.hours: 720\n"), IsEmpty());
+  EXPECT_THAT(deletions(with_flow("")),
+              ElementsAre(StartsWith("log.retention.ms goes from 720h to the default")));
+  EXPECT_THAT(deletions(with_flow(", retention_ms: -1")), IsEmpty());
+  EXPECT_THAT(deletions(with_flow(", retention_ms: 2d") + "log.retention.bytes: 1GiB\n"),
+              ElementsAre(StartsWith("log.retention.bytes goes from the default to 1GiB"),
+                          StartsWith("retention_ms of flow 0 of link us goes from -1 to 2d")));
 }
 
 TEST_F(Folders, EditedFile_IsReplacedOnlyByForce) {

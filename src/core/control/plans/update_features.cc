@@ -28,7 +28,7 @@ constexpr SupportedFeature kSupported[] = {
     {kShareVersionFeature, 0, 2},
     {kStreamsVersionFeature, 0, 1},
     {kTransactionVersionFeature, 0, 2},
-    {kTributaryFeature, 0, kWritesLayouts},  // the range must contain 0, the finalized level
+    {kTributaryFeature, 0, kWritesAccounts},  // the range must contain 0, the finalized level
 };
 
 constexpr int8_t kUpgrade = 1;

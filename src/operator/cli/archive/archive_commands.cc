@@ -1,6 +1,8 @@
 #include "archive/archive_tables.h"
 #include "common/commands.h"
 #include "common/new_file.h"
+#include "tributary/audit/lost_files.h"
+#include "tributary/base/text.h"
 #include "tributary/ops/archive_hold.h"
 
 namespace tributary::cli {
@@ -9,6 +11,30 @@ namespace {
 
 void print_resumed(Output& out, const ResumedArchive& resumed, const ArchiveResumeOptions&) {
   if (!resumed.was_held) out.print("the cluster is not held\n");
+}
+
+void print_rewritten(Output& out, const audit::RewrittenFiles& rewritten,
+                     const audit::RewriteOptions& options) {
+  Table table({"TOPIC", "PARTITION", "FILE", "STATUS"});
+  for (const audit::RewrittenFile& file : rewritten.files)
+    table.add({file.topic, std::to_string(file.partition), printable(file.key),
+               options.dry_run ? "WOULD-WRITE" : "WRITTEN"});
+  table.empty() ? out.print(options.dry_run ? "no file would be written\n" : "no file was written\n")
+                : out.print(table);
+}
+
+void add_rewrite_command(CLI::App& archive, Session& session) {
+  CLI::App& command =
+      *archive.add_subcommand("rewrite-hourly", "Write lost hourly files again from the archive");
+  auto& options = bind(command, session, audit::rewrite_hourly_files, print_rewritten);
+  command.add_option("topic", options.topics, "Topics to check; default: all with hourly files")
+      ->type_name("TOPIC");
+  command.add_option("--from", options.from, "Check only records with this or a later timestamp")
+      ->type_name("TIME");
+  command.add_option("--to", options.to, "Check only records with an earlier timestamp")->type_name("TIME");
+  command.add_flag("--deep", options.deep,
+                   "Compare the rows of all files with the records, and not only the names");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show which files would be written");
 }
 
 }  // namespace
@@ -30,6 +56,7 @@ void add_archive_commands(CLI::App& program, Session& session) {
   verify.add_flag(
       "--accept-gaps", verified.accept_gaps,
       "Record that the gaps which no log can fill are known, so that they no longer count as problems");
+  add_rewrite_command(archive, session);
   CLI::App& resume = *archive.add_subcommand(
       "resume", "Start anew in a cluster that is held because it has lost its records");
   resume.add_flag("-d,--dry,--dry-run", bind(resume, session, archive_resume, print_resumed).dry_run,

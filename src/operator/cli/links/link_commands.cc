@@ -130,6 +130,11 @@ void add_link_commands(CLI::App& program, Session& session) {
       ->check(CLI::IsMember({"earliest", "latest"}).description(""))
       ->excludes(time);
   add_link_dry_run(again, rewind.dry_run);
+  CLI::App& waive =
+      *link.add_subcommand("waive", "Stop waiting for a dead source, or for topics that it has deleted");
+  LinkNameOptions& waived = bind(waive, session, link_waive, print_link_changes<LinkNameOptions>);
+  add_name(waive, waived.name);
+  add_link_dry_run(waive, waived.dry_run);
   CLI::App& gone = *link.add_subcommand("delete", "Delete a link; copied topics stay");
   LinkNameOptions& deleted = bind(gone, session, link_delete, print_link_changes<LinkNameOptions>);
   add_name(gone, deleted.name);

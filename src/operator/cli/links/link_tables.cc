@@ -28,11 +28,11 @@ void print_link_partitions(Output& out, const LinkStatus& link) {
   out.print(table);
 }
 
-void print_refused_topics(Output& out, const LinkStatus& link) {
-  if (link.topics.empty()) return;
-  out.section("TOPICS THAT ARE NOT COPIED, OR NOT IN FULL");
+void print_link_topics(Output& out, std::string_view title, const std::vector<LinkTopic>& topics) {
+  if (topics.empty()) return;
+  out.section(title);
   Table table({"TOPIC", "REASON"});
-  for (const LinkTopic& topic : link.topics) table.add({topic.name, topic.reason});
+  for (const LinkTopic& topic : topics) table.add({topic.name, topic.reason});
   out.print(table);
 }
 
@@ -57,7 +57,8 @@ void print_link(Output& out, const LinkStatus& link, const LinkDescribeOptions&)
                       {"CLUSTER", cell_of(link.cluster_id)},
                       {"DEFINITION", json_text(link.definition)}}));
   print_link_partitions(out, link);
-  print_refused_topics(out, link);
+  print_link_topics(out, "TOPICS THAT ARE NOT COPIED, OR NOT IN FULL", link.topics);
+  print_link_topics(out, "NOTES", link.notes);
 }
 
 void print_link_outcomes(Output& out, const LinkChanges& changes, bool dry_run) {

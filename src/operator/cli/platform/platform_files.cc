@@ -18,7 +18,7 @@ Error of_local_files(Error error) { return {Errc::kDenied, std::move(error.messa
 void show_file_changes(Output& out, const FileChanges& changes) {
   Table table({"FILE", "STATE"});
   Json json = Json::array();
-  for (const auto& [path, action, removed, added] : changes) {
+  for (const auto& [path, action, removed, added, deletions] : changes) {
     if (action != FileAction::kUnchanged) table.add({path, std::string(name_of(action))});
     json.push_back({{"file", path}, {"state", name_of(action)}, {"removed", removed}, {"added", added}});
   }
@@ -27,12 +27,20 @@ void show_file_changes(Output& out, const FileChanges& changes) {
 }
 
 void show_changed_lines(Output& out, const FileChanges& changes) {
-  for (const auto& [path, action, removed, added] : changes) {
+  for (const auto& [path, action, removed, added, deletions] : changes) {
     if (out.json() || action == FileAction::kEdited || (removed.empty() && added.empty())) continue;
     out.print(path + "\n");
     for (const std::string& line : removed) out.print(fmt::format("  - {}\n", printable(line)));
     for (const std::string& line : added) out.print(fmt::format("  + {}\n", printable(line)));
     out.print("\n");
+  }
+}
+
+void warn_of_deletions(Report& report, const FileChanges& changes) {
+  for (const FileChange& change : changes) {
+    if (change.action != FileAction::kUpdated) continue;
+    for (const std::string& text : change.deletions)
+      report.note(printable(fmt::format("warning: {}: {}", change.path, text)));
   }
 }
 
@@ -104,6 +112,7 @@ Status platform_render(Session& session, const PlatformRenderOptions& options) {
       TRIBUTARY_TRY(platform::note_authorities(options.directory, options.secrets, description, how));
     TRIBUTARY_ASSIGN(FileChanges found, platform::write_files(options.directory, files, how));
     if (dry_run) show_changed_lines(session.out, found);
+    if (dry_run) warn_of_deletions(report, found);
     report_refusals(report, found);
     if (options.check) report_differences(report, found);
     if (report.failed()) return fail(Errc::kExists, "nothing was written");

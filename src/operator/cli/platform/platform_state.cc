@@ -33,8 +33,9 @@ void compare_topics(ClusterState& state) {
     if (state.health->metadata.find(topic.name) == nullptr) missing.push_back(topic.name);
   }
   if (!missing.empty())
-    state.faults.push_back(
-        fmt::format("it lacks the topic {}; run 'tributary platform apply'", first_of(missing)));
+    state.faults.push_back(fmt::format(
+        "it lacks the topic {}; {}run 'tributary platform apply'", first_of(missing),
+        state.archive == "on" ? "if it was deleted, 'tributary restore' brings it back; otherwise " : ""));
 }
 
 // A link that does not run, and a cluster that could not be compared, have their faults already.
@@ -94,9 +95,9 @@ Status fill_cluster_state(Session& session, const platform::Description& descrip
         fmt::format("{} of its {} brokers run", metadata.brokers.size(), state.described->size.brokers));
   if (!state.health->fault.empty()) state.faults.push_back(state.health->fault);
   add_link_states(session, state);
+  add_archive_state(session, state);
   compare_topics(state);
   add_comparison(session, description, state);
-  add_archive_state(session, state);
   return {};
 }
 

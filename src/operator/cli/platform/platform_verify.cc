@@ -5,6 +5,7 @@
 #include "tributary/audit/audit.h"
 #include "tributary/base/text.h"
 #include "tributary/ops/typed_span.h"
+#include "tributary/platform/expected.h"
 
 namespace tributary::cli {
 namespace {
@@ -77,6 +78,9 @@ Status platform_verify(Session& session, const PlatformVerifyOptions& options) {
     audit::Place& place =
         places.emplace_back(audit::Place{cluster.name, cluster.id, own.cluster().options(), {}});
     for (const platform::Declaration& link : cluster.links) place.links[link.name];
+    for (platform::ExpectedLink& link : platform::expected_of(description, cluster).links) {
+      if (!link.has_variables) place.described.emplace(link.definition.name, link.definition);
+    }
     for (const auto& [link, topics] : cluster.copied_topics) {
       for (const auto& [topic, takes_all] : topics) place.links[link].insert(topic);
     }

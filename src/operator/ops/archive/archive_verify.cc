@@ -29,6 +29,7 @@ class TopicVerdict {
     for (const std::string& damage : topic_.damage) add_failure(-1, "damaged", damage);
     for (const auto& [index, partition] : topic_.partitions) {
       TRIBUTARY_TRY(judge_gaps(index, partition, options.accept_gaps));
+      TRIBUTARY_TRY(judge_compaction(index, partition, options.accept_gaps));
       judge_log(index, partition);
       if (survey_.is_own && !topic_.exists && partition.lacks_end_mark)
         add_note(
@@ -94,6 +95,27 @@ class TopicVerdict {
       add_note(index, "accepted_gap",
                fmt::format("the archive lacks {}; this gap is accepted", to_string(gap)), gap);
     has_accepted_ = has_accepted_ || !accepted.empty();
+    return {};
+  }
+
+  Status judge_compaction(int32_t index, const SurveyedPartition& partition, bool accepts) {
+    for (const auto& [offset, is_accepted] : partition.found.compacted) {
+      const std::string text = fmt::format(
+          "compaction may have removed tombstones from offset {} on while the topic was not archived, so a "
+          "restore can bring back deleted keys",
+          offset);
+      if (!is_accepted && !accepts) {
+        add_failure(
+            index, "missed_tombstones",
+            text + (survey_.is_own ? "; write those tombstones again, and then use --accept-gaps" : ""));
+        continue;
+      }
+      const reports::Address address{survey_.cluster, topic_.name, topic_.id, index};
+      if (!is_accepted)
+        TRIBUTARY_TRY(ask_archive(session_, reports::kAcceptCompaction, {address, offset, offset + 1}));
+      add_note(index, "accepted_missed_tombstones", text + "; this is accepted");
+      has_accepted_ = true;
+    }
     return {};
   }
 

@@ -32,8 +32,9 @@ struct ArchivedTopic {
   std::vector<TimestampMs> end_times = {};  // of the last objects; 0: not known
   int64_t offsets = 0;                      // with those of the gaps
   PartitionGaps gaps = {};
-  std::vector<std::string> damage = {};  // of objects
-  std::vector<int32_t> open_ends = {};   // partitions that have no mark where their logs ended
+  std::vector<std::string> damage = {};      // of objects
+  std::vector<int32_t> open_ends = {};       // partitions that have no mark where their logs ended
+  std::map<int32_t, Offset> compacted = {};  // by partition: tombstones from there on may be missing
 
   bool is_known_to_be_empty() const { return !ends.empty() && offsets == 0 && damage.empty(); }
 };

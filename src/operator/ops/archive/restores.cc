@@ -349,6 +349,12 @@ void report_findings(Report& report, const ArchivedTopic& topic) {
           "the archive may have a gap at its end: no leader has uploaded the last records when the "
           "topic was deleted. A restore gets all that the archive has");
   }
+  for (const auto& [partition, offset] : topic.compacted)
+    report.failure(
+        fmt::format("{} partition {}", topic.name, partition),
+        fmt::format("deleted keys may come back: compaction may have removed tombstones from offset "
+                    "{} on while the topic was not archived. Delete those keys again",
+                    offset));
   for (const std::string& damage : topic.damage)
     report.failure(topic.name, damage + ". A restore waits there until you put the object back or delete it");
 }

@@ -3,9 +3,12 @@
 #include <algorithm>
 
 #include "common/wording.h"
+#include "links/link_effects.h"
 #include "links/link_store.h"
+#include "topics/declared_facts.h"
 #include "tributary/base/crc32c.h"
 #include "tributary/base/text.h"
+#include "tributary/link/account.h"
 #include "tributary/link/definition.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/link_verbs.h"
@@ -137,12 +140,30 @@ void note_link_changes(Report& report, const LinkStatus& link, const Json& defin
   for (const auto& [path, value] : values) {
     const auto& [before, after] = value;
     if (before == after) continue;
-    lines.push_back(printable(fmt::format(
-        "link {}: {} would change from {} to {}{}", link.name, path, before.empty() ? "not set" : before,
-        after.empty() ? "not set" : after,
-        path.ends_with("retention_ms") ? "; how many records of its mirrors that deletes is unknown" : "")));
+    lines.push_back(
+        printable(fmt::format("link {}: {} would change from {} to {}", link.name, path,
+                              before.empty() ? "not set" : before, after.empty() ? "not set" : after)));
   }
   add_footnotes(report, lines);
+}
+
+void note_deleted_records(Session& session, const std::string& name, const Json& definition) {
+  if (const auto parsed = link::parse_link(name, json_text(definition)))
+    note_shortened_mirrors(session, *parsed);
+}
+
+// To be called when the link is deleted, so that its coordinator does not write them again.
+Status remove_accounts(Session& session, const std::string& link) {
+  constexpr size_t kMostAtOnce = 5000;  // a controller accepts 10,000 changes at once
+  TRIBUTARY_ASSIGN(const control::ConfigMap defaults, read_broker_defaults(session));
+  std::vector<std::vector<ConfigChange>> requests;
+  for (const auto& [key, value] : defaults) {
+    if (!link::is_account_key(key, link)) continue;
+    if (requests.empty() || requests.back().size() == kMostAtOnce) requests.emplace_back();
+    requests.back().push_back({ConfigOperation::kDelete, key, {}});
+  }
+  for (const auto& changes : requests) TRIBUTARY_TRY(change_records(session, link, changes));
+  return {};
 }
 
 // Tells whether only the name is given.
@@ -156,7 +177,9 @@ Result<LinkChanges> remove_link(Session& session, const LinkStatus& link, bool d
   if (in_files.empty()) {
     std::vector<ConfigChange> changes = removal_of(link);
     changes.push_back({ConfigOperation::kDelete, copy_key(link.name), {}});
-    return alter_link(session, link.name, changes, dry_run);
+    TRIBUTARY_ASSIGN(LinkChanges done, alter_link(session, link.name, changes, dry_run));
+    if (!dry_run && !session.report.failed()) TRIBUTARY_TRY(remove_accounts(session, link.name));
+    return done;
   }
   session.report.note(fmt::format(
       "link {0} is also defined in a configuration file; it {1} deleted until 'link create {0}' or "
@@ -249,6 +272,7 @@ Result<LinkChanges> link_create(Session& session, const LinkDefineOptions& optio
     if (!in_files.empty()) return store_link(session, options.name, nullptr, options.dry_run);
   }
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
+  note_deleted_records(session, options.name, definition);
   return store_link(session, options.name, definition, options.dry_run);
 }
 
@@ -256,6 +280,7 @@ Result<LinkChanges> link_alter(Session& session, const LinkDefineOptions& option
   TRIBUTARY_ASSIGN(const Json definition, definition_of(options));
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
   if (options.dry_run) note_link_changes(session.report, link, definition);
+  note_deleted_records(session, options.name, definition);
   return store(session, options.name, definition, options.dry_run);
 }
 
@@ -265,6 +290,7 @@ Result<LinkChanges> link_put(Session& session, const LinkDefineOptions& options)
     if (const auto link = find_link(session, options.name))
       note_link_changes(session.report, *link, definition);
   }
+  note_deleted_records(session, options.name, definition);
   return store_link(session, options.name, definition, options.dry_run);
 }
 

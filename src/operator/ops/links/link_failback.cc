@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "links/link_effects.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/groups.h"
@@ -18,8 +19,8 @@ namespace {
 constexpr int16_t kLastFetchByName = 12;
 constexpr int32_t kFetchBytes = 4 << 20;
 
-Result<std::vector<LinkReturn>> choose(Session& session, const LinkFailbackOptions& options) {
-  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
+                                       const LinkFailbackOptions& options) {
   std::vector<LinkReturn> chosen;
   for (const std::string& topic : options.topics) {
     const auto offer = std::ranges::find(link.returns, topic, &LinkReturn::topic);
@@ -171,10 +172,14 @@ Json to_json(const FailbackCut& cut) {
 
 Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
                                                               const LinkFailbackOptions& options) {
-  TRIBUTARY_ASSIGN(const auto returns, choose(session, options));
+  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+  TRIBUTARY_ASSIGN(const auto returns, choose(session, link, options));
   TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
   note_compacted_topics(session, cuts);
   TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
+  std::vector<std::string> topics(returns.size());
+  std::ranges::transform(returns, topics.begin(), &LinkReturn::topic);
+  note_uncopied_groups(session, link, topics);
   if (options.dry_run) {
     for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
     return cuts;

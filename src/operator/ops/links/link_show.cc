@@ -58,6 +58,11 @@ Json to_json(const LinkStatus& link) {
   json["refused_topics"] = Json::array();
   for (const LinkTopic& topic : link.topics)
     json["refused_topics"].push_back({{"topic", topic.name}, {"reason", topic.reason}});
+  json["notes"] = Json::array();
+  for (const LinkTopic& note : link.notes)
+    json["notes"].push_back({{"topic", note.name}, {"reason", note.reason}});
+  json["waived_ms"] = link.waived_ms > 0 ? Json(link.waived_ms) : Json();
+  json["is_waived"] = link.is_waived;
   return json;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "links/link_effects.h"
 #include "transactions/transactions.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/configs.h"
@@ -161,7 +162,12 @@ Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopi
   if (link.state != "running" && link.state != "degraded")
     session.report.note(fmt::format("link {} is {}; promotion waits for the source, 'link failover' does not",
                                     link.name, link.state));
-  return change(session, options, kPromote);
+  TRIBUTARY_ASSIGN(auto done, change(session, options, kPromote));
+  if (!done) return done;
+  std::vector<std::string> topics;
+  for (const MirrorChange& mirror : done->mirrors) topics.push_back(mirror.topic);
+  note_uncopied_groups(session, link, topics);
+  return done;
 }
 
 Result<std::optional<LinkChanges>> link_failover(Session& session, const LinkTopicsOptions& options) {

@@ -10,6 +10,7 @@
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/base/time_text.h"
 #include "tributary/link/plan.h"
 #include "tributary/link/promotion.h"
 
@@ -34,6 +35,7 @@ void add(LinkStatus& link, int32_t broker, const reports::Link& from) {
     link.state = from.state;
     link.reason = from.reason;
   }
+  if (link.reason.empty() && from.state == link.state) link.reason = from.reason;
   if (link.cluster_id.empty()) link.cluster_id = from.cluster_id;
   if (link.definition.is_null() && !from.definition.text.empty())
     link.definition = read_json<Json>(from.definition.text);
@@ -47,6 +49,9 @@ void add(LinkStatus& link, int32_t broker, const reports::Link& from) {
     if (std::ranges::count(link.topics, topic.name, &LinkTopic::name) == 0) link.topics.push_back(topic);
   }
   for (const LinkReturn& offer : from.returns) add(link, offer);
+  std::ranges::copy(from.notes, std::back_inserter(link.notes));
+  link.waived_ms = std::max(link.waived_ms, from.waived_ms);
+  link.is_waived |= from.is_waived;
 }
 
 std::optional<int64_t> sum_of(const std::vector<LinkPartition>& partitions,
@@ -136,6 +141,12 @@ Result<std::vector<LinkStatus>> merge_links(const std::vector<BrokerLinks>& told
     std::ranges::sort(link.partitions, {}, [](const LinkPartition& p) {
       return std::tie(p.topic, p.partition, p.source_topic, p.source_partition);
     });
+    const auto as_pair = [](const LinkTopic& note) { return std::tie(note.name, note.reason); };
+    std::ranges::sort(link.notes, {}, as_pair);
+    link.notes.erase(std::ranges::unique(link.notes, {}, as_pair).begin(), link.notes.end());
+    if (link.is_waived)
+      link.reason += fmt::format("{}waived at {}, so nothing waits for its source",
+                                 link.reason.empty() ? "" : "; ", to_rfc3339(link.waived_ms));
     list.push_back(std::move(link));
   }
   return list;

@@ -1,9 +1,12 @@
 #include <fmt/format.h>
 
+#include "common/wording.h"
+#include "links/link_effects.h"
 #include "links/link_store.h"
 #include "platform/described_links.h"
 #include "platform/described_schemas.h"
 #include "topics/declared_facts.h"
+#include "tributary/ops/archives.h"
 
 namespace tributary::ops {
 namespace {
@@ -16,13 +19,41 @@ std::string title_of(const Deviation& deviation) {
   return deviation.field.empty() ? title : fmt::format("{} ({})", title, deviation.field);
 }
 
+// A new topic would take the name, and so keep the restore of the old one out.
+std::string remedy_of(Session& session, const declared::Difference& one) {
+  if (!one.reason.empty()) return one.reason;
+  if (one.step != declared::Step::kRecreate || one.subject != declared::Subject::kTopic)
+    return std::string(kRunApply);
+  Session side;
+  side.open(session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(5)).options());
+  const auto archived = archiving_cluster(side, "").and_then([&](const std::string& cluster) {
+    return read_archive_contents<StoredTopic>(side, cluster + "/" + one.name);
+  });
+  if (!archived || archived->empty()) return std::string(kRunApply);
+  return fmt::format(
+      "'tributary restore {}' brings back its records from the archive; for an empty topic, {}", one.name,
+      kRunApply);
+}
+
 Status add_declarations(Session& session, const config::Declarations& declarations,
                         std::vector<Deviation>& found) {
   TRIBUTARY_ASSIGN(const declared::Facts facts, read_declared_facts(session, declarations));
   for (const declared::Difference& one : make_plan(declarations, facts).differences)
     found.push_back({Weight::kDiffers, std::string(one.type()), one.name, one.field, one.actual,
-                     one.declared.empty() ? "defined" : one.declared,
-                     one.reason.empty() ? std::string(kRunApply) : one.reason});
+                     one.declared.empty() ? "defined" : one.declared, remedy_of(session, one)});
+  return {};
+}
+
+Status note_restorable_topics(Session& session, const config::Declarations& declarations) {
+  TRIBUTARY_ASSIGN(const declared::Facts facts, read_declared_facts(session, declarations));
+  for (const declared::Difference& one : make_plan(declarations, facts).differences) {
+    if (one.reason.empty() && remedy_of(session, one) != kRunApply)
+      session.report.note(
+          fmt::format("the archive has records of the deleted topic {0}. Run 'tributary restore {0}' before "
+                      "it is created "
+                      "again; afterwards they can be restored only with --into",
+                      one.name));
+  }
   return {};
 }
 
@@ -38,8 +69,22 @@ void add_applied(const std::vector<Deviation>& deviations, std::string_view stat
 }
 
 // Returns the status of the link's differences.
-Result<std::string_view> apply_link(Session& session, const LinkComparison& link, bool dry_run) {
+Result<std::string_view> apply_link(Session& session, LinkComparison& link, bool dry_run) {
   if (!link.to_store) return "LEFT";
+  TRIBUTARY_ASSIGN(const ShortenedMirrors shortened, find_shortened_mirrors(session, link.wanted));
+  const auto changes_retention = [](const Deviation& one) {
+    return one.field.ends_with("retention_ms") || one.actual.empty();
+  };
+  if (!shortened.empty() && std::ranges::any_of(link.deviations, changes_retention)) {
+    const auto& [retention_ms, topics] = *shortened.begin();
+    for (Deviation& one : link.deviations)
+      one.remedy = fmt::format(
+          "this would delete records of {}. If you want that, run 'tributary topic alter-config {} --set "
+          "retention.ms={}' first",
+          in_words(topics), fmt::join(topics, " "), retention_ms);
+    note_shortened_mirrors(session, link.wanted);
+    return "LEFT";
+  }
   TRIBUTARY_ASSIGN(const LinkChanges changes, store_link(session, link.wanted.name, *link.to_store, dry_run));
   if (changes.links.empty() || changes.links.front().error != wire::ErrorCode::kNone) return "FAILED";
   return dry_run ? "WOULD-CHANGE" : "CHANGED";
@@ -90,11 +135,12 @@ Result<Comparison> compare_cluster(Session& session, const platform::Expected& e
 Result<std::vector<AppliedDifference>> apply_description(Session& session, const platform::Expected& expected,
                                                          bool dry_run) {
   TRIBUTARY_ASSIGN(const auto brokers, read_broker_facts(session, expected));
+  TRIBUTARY_TRY(note_restorable_topics(session, expected.declarations));
   TRIBUTARY_ASSIGN(auto applied,
                    apply_declarations(session, expected.declarations, {.dry_run = dry_run, .hints = false}));
   std::ranges::move(apply_schemas(session, expected.schemas, dry_run), std::back_inserter(applied));
   for (const platform::ExpectedLink& described : expected.links) {
-    const LinkComparison link = compare_link(brokers, described, expected.is_closed);
+    LinkComparison link = compare_link(brokers, described, expected.is_closed);
     const auto is_remark = [](const Deviation& one) { return one.weight == Weight::kRemark; };
     if (std::ranges::all_of(link.deviations, is_remark)) continue;
     const auto status = session.report.early_end() ? "UNKNOWN" : apply_link(session, link, dry_run);

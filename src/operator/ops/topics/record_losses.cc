@@ -217,11 +217,16 @@ void note_retention_losses(Session& session, Metadata topics,
           topic));
   }
   add_footnotes(session.report, compacted);
+  const auto note_mirrors = [&] {
+    session.report.footnote(
+        "mirrors in other clusters would follow this change and delete the same records, unless they have a "
+        "retention of their own");
+  };
   std::erase_if(topics.topics, [&](const TopicInfo& topic) {
     const auto change = changes.find(topic.name);
     return change == changes.end() || (!is_shorter(change->second) && !is_smaller(change->second));
   });
-  if (topics.topics.empty()) return;
+  if (topics.topics.empty()) return compacted.empty() ? void() : note_mirrors();
   Session side = side_session(session);
   const Spans spans = spans_by_age(side, topics, changes);
   const Sizes sizes = sizes_of(side.cluster(), topics);
@@ -243,6 +248,7 @@ void note_retention_losses(Session& session, Metadata topics,
   for (const auto& [loss, text] : worst_first) lines.push_back(text);
   add_footnotes(session.report, lines);
   note_unread_records(session, doomed);
+  note_mirrors();
 }
 
 }  // namespace tributary::ops

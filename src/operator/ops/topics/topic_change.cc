@@ -5,6 +5,7 @@
 #include "topics/declared_facts.h"
 #include "topics/record_losses.h"
 #include "transactions/transactions.h"
+#include "tributary/link/plan.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/spans.h"
 #include "tributary/ops/topic_verbs.h"
@@ -172,9 +173,13 @@ Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDele
 Result<std::vector<ConfigOutcome>> topic_alter_config(Session& session, const TopicAlterOptions& options) {
   TRIBUTARY_ASSIGN(const auto changes, changes_of(options));
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, options.topics.regex));
-  if (options.dry_run)
+  const auto followed = std::ranges::find_if(changes, [](const ConfigChange& change) {
+    return !change.name.starts_with("retention.") &&
+           std::ranges::count(link::mirrored_configs(), change.name) > 0;
+  });
+  if (followed != changes.end())
     note_mirrors(session, found,
-                 "may set its settings back to those of the source; retention_ms of its flow lasts");
+                 fmt::format("sets {} back if it differs from that of the source", followed->name));
   std::vector<ConfigResource> resources;
   resources.reserve(found.topics.size());
   for (const TopicInfo& topic : found.topics) resources.push_back({ConfigResource::Type::kTopic, topic.name});

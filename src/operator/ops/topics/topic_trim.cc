@@ -106,6 +106,10 @@ void note_trimmed_records(Session& session, const std::vector<PlannedTrim>& trim
         fmt::format("topic {}: {} would be deleted", topic,
                     records == 0 ? "no record" : "up to " + number_of(records, "record")));
   note_unread_records(session, doomed);
+  if (std::ranges::any_of(trims, [](const PlannedTrim& trim) { return trim.offset > 0; }))
+    session.report.footnote(
+        "mirrors in other clusters would delete all earlier records too, even with a longer retention of "
+        "their own");
 }
 
 std::vector<TrimmedPartition> trim_partitions(Session& session, const std::vector<PlannedTrim>& trims) {

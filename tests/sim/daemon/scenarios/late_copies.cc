@@ -256,7 +256,9 @@ void left_out_of_the_archive(Site& site) {
   EXPECT(has(site.log(1), "table-0 is compacted and no longer archived"));
   site.tool("config set --broker-defaults tributary.archive.topics=table");
   wait_for_all_uploads(site);
+  EXPECT(says(site.attempt("archive verify table"), 1, {"a restore can bring back deleted keys"}));
   lose(stored_segments("table"));
+  lose(keys_with({"/compacted-"}));
   EVENTUALLY(site.attempt("archive verify table"));
   expect_restored_table(site);
 }

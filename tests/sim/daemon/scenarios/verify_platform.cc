@@ -386,7 +386,7 @@ void link_skips_a_gap(Site& site) {
   EXPECT(platform.finds({"missing link bids-0 100-199", "missing link orders-0 100-199"}));
   os::sleep(kMinute);  // until the start of the log is on the disks
   platform.deploy("central");
-  EXPECT(platform.finds({"missing link bids-0 100-199", "unchecked link orders-0 0-299"}));
+  EXPECT(platform.finds({"missing link bids-0 100-199", "missing link orders-0 100-199"}));
 }
 
 void link_skips_more_gaps_than_a_position_has(Site& site) {

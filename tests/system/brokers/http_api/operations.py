@@ -211,7 +211,9 @@ def links(cluster: Cluster) -> None:
         return next((one["state"] for one in api.ask(f"GET links/{link}")["partitions"] if one["topic"] == topic), None)
 
     centre.change("POST links/eu/pause", lambda: centre.ask("GET links/eu")["state"] == "paused")
+    centre.change("POST links/eu/waive", lambda: centre.ask("GET links/eu")["is_waived"])
     centre.change("POST links/eu/resume", lambda: centre.ask("GET links/eu")["state"] == "paused")
+    eventually("the waiver ends when the source is back", lambda: not centre.ask("GET links/eu")["is_waived"])
     centre.change("POST links/eu/pause", lambda: state_of(centre, "eu", "bills") == "paused", topics=["bills"])
     centre.change("POST links/eu/resume", lambda: state_of(centre, "eu", "bills") == "paused", topics=["bills"])
     centre.change("POST links/eu/rewind", lambda: len(cluster.read("gathered", via=2)), flow="all", to_offset="earliest")

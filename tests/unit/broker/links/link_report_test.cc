@@ -57,7 +57,7 @@ TEST(LinkReport, PausedTopic_DegradesItsLink) {
 
 TEST(LinkReport, FlowWithoutTopics_DegradesItsLink) {
   auto report = report_of(0);
-  report.links[0].idle_flows = {"flow 0 matches no topic of the source (topics: bidz); check the pattern"};
+  report.links[0].warnings = {"flow 0 matches no topic of the source (topics: bidz); check the pattern"};
   report.conclude();
   EXPECT_EQ(report.links[0].state, "degraded");
   EXPECT_EQ(report.links[0].reason,

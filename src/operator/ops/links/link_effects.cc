@@ -1,0 +1,113 @@
+#include "links/link_effects.h"
+
+#include <fmt/format.h>
+
+#include "common/wording.h"
+#include "topics/config_preview.h"
+#include "topics/declared_facts.h"
+#include "tributary/base/name_patterns.h"
+#include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
+#include "tributary/link/mirror_topic.h"
+#include "tributary/ops/groups.h"
+
+namespace tributary::ops {
+namespace {
+
+// Returns the retention that the first flow which mirrors the topic gives it.
+std::optional<int64_t> retention_by_flow(const link::LinkDefinition& link, const std::string& topic) {
+  for (const link::FlowDefinition& flow : link.flows) {
+    if (flow.mode == link::FlowMode::kMirror &&
+        NamePatterns::compile(flow.topics, flow.exclude)->match(topic))
+      return flow.retention_ms;
+  }
+  return std::nullopt;
+}
+
+Result<std::vector<std::string>> groups_reading(Session& session, const std::vector<std::string>& topics,
+                                                const NamePatterns& except) {
+  TRIBUTARY_ASSIGN(const auto groups, list_groups(session, {}));
+  std::vector<std::string> names;
+  for (const ListedGroup& group : groups) {
+    if (except.match(group.name)) continue;
+    TRIBUTARY_ASSIGN(const auto offsets,
+                     committed_offsets(session.cluster(), group.name, offset_kind_of(group.type)));
+    if (std::ranges::any_of(offsets,
+                            [&](const auto& one) { return std::ranges::count(topics, one.first.first) > 0; }))
+      names.push_back(printable(group.name));
+  }
+  if (session.report.failed()) return fail(Errc::kBusy, session.report.remarks().front().text);
+  return names;
+}
+
+}  // namespace
+
+Result<ShortenedMirrors> find_shortened_mirrors(Session& session, const link::LinkDefinition& wanted) {
+  ShortenedMirrors shortened;
+  if (std::ranges::none_of(wanted.flows,
+                           [](const auto& flow) { return flow.retention_ms.value_or(-1) >= 0; }))
+    return shortened;
+  TRIBUTARY_ASSIGN(const control::ConfigMap defaults, read_broker_defaults(session));
+  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().whole_metadata());
+  std::vector<ConfigResource> mirrors;
+  std::vector<int64_t> retentions;
+  link::MirrorTopics::read(&defaults, {})
+      ->for_each([&](const std::string& name, const link::MirrorTopic& one) {
+        if (one.link != wanted.name || has_left_its_source(one.state) || metadata.find(name) == nullptr)
+          return;
+        const int64_t retention_ms = retention_by_flow(wanted, one.topic).value_or(-1);
+        if (retention_ms < 0) return;
+        mirrors.push_back({ConfigResource::Type::kTopic, name});
+        retentions.push_back(retention_ms);
+      });
+  if (mirrors.empty()) return shortened;
+  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, mirrors, {"retention.ms"}));
+  for (size_t i = 0; i < mirrors.size(); ++i) {
+    const int64_t present =
+        lists[i].empty() ? -1 : parse_number<int64_t>(lists[i].front().value.value_or("")).value_or(-1);
+    if (present < 0 || retentions[i] < present) shortened[retentions[i]].push_back(mirrors[i].name);
+  }
+  return shortened;
+}
+
+void note_shortened_mirrors(Session& session, const link::LinkDefinition& wanted) {
+  Session side;
+  side.open(session.cluster().options());
+  const auto shortened = find_shortened_mirrors(side, wanted);
+  if (!shortened)
+    return session.report.footnote("which records of its mirrors retention_ms deletes is unknown: " +
+                                   shortened.error().message);
+  for (const auto& [retention_ms, topics] : *shortened) {
+    std::vector<ConfigResource> resources;
+    for (const std::string& topic : topics) resources.push_back({ConfigResource::Type::kTopic, topic});
+    note_lost_records(session, resources,
+                      {{ConfigOperation::kSet, "retention.ms", std::to_string(retention_ms)}});
+  }
+}
+
+// Only the groups of this cluster are known here. One that has moved to the source still has its old offsets.
+void note_uncopied_groups(Session& session, const LinkStatus& link, const std::vector<std::string>& topics) {
+  const auto definition = link::parse_link(link.name, json_text(link.definition));
+  if (!definition) return;
+  Session side;
+  side.open(session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(10)).options());
+  const auto groups =
+      groups_reading(side, topics, *NamePatterns::compile(definition->groups, definition->exclude_groups));
+  if (!groups) {
+    session.report.footnote(fmt::format("which consumer groups link {} leaves behind is unknown: {}",
+                                        link.name, groups.error().message));
+  } else if (!groups->empty()) {
+    session.report.footnote(fmt::format(
+        "link {} does not copy the offsets of the consumer group{} {}, so what was read at the source is "
+        "read "
+        "again here; add {} to the link's groups before the promotion",
+        link.name, groups->size() == 1 ? "" : "s", in_words(*groups), groups->size() == 1 ? "it" : "them"));
+  } else if (definition->groups.empty()) {
+    session.report.footnote(
+        fmt::format("link {} copies no offsets of consumer groups; a group that moves here begins as "
+                    "auto.offset.reset says",
+                    link.name));
+  }
+}
+
+}  // namespace tributary::ops
