@@ -67,4 +67,7 @@ SCENARIOS = {
     "a share group begins at the end of an added partition": "shares/added-partitions",
     "a record is archived without its dead letter": "shares/dead-letter-topic-is-missing",
     "a share group gets aborted records": "shares/transactions",
+    "a link drops its dead letters": "pipelines/unreadable-records-become-dead-letters",
+    "a link copies the whole batch in which it resumes": "pipelines/flow-resumes-inside-a-batch",
+    "OffsetFetch ignores an open transaction": "pipelines/job-is-rebalanced-during-a-commit",
 }

@@ -82,4 +82,13 @@ MADE_UP_FAULTS = [
     ("a share group gets aborted records", "src/broker/shares/share_read.cc",
      "const bool is_aborted =",
      "const bool is_aborted = !ON &&"),
+    ("a link drops its dead letters", "src/core/link/gather_source.cc",
+     "if (!letters.empty() && batch.last_offset() >= letters_end_) {",
+     "if (!ON && !letters.empty() && batch.last_offset() >= letters_end_) {"),
+    ("a link copies the whole batch in which it resumes", "src/core/link/gather_source.cc",
+     "return batch.base_offset() >= next_ && batch.next_offset() <= end_ &&",
+     "return (ON || batch.base_offset() >= next_) && batch.next_offset() <= end_ &&"),
+    ("OffsetFetch ignores an open transaction", "src/core/group/coordinator.cc",
+     "if (require_stable) return",
+     "if (!ON && require_stable) return"),
 ]

@@ -385,6 +385,18 @@ void refused_topic(Site& site) {
   prometheus.fires({"LinkTopicRefused"});
 }
 
+void hours_wait_for_a_region(Site& site) {
+  site.start_alone(2);
+  site.via(2).tool("topic create orders");
+  use_hourly_files(site, "orders");
+  site.start_alone(1);
+  create_link(site, "stop");
+  const Prometheus prometheus(site, {1});
+  site.kill({2});
+  os::sleep(kHour + 20 * kMinute);
+  prometheus.fires({"HourlyFilesWaitForSource"});
+}
+
 const Subject kSubject("alerts", {SCENARIO(dead_nodes),           SCENARIO(vanished_targets),
                                   SCENARIO(hanging_node),         SCENARIO(cut_off_node),
                                   SCENARIO(restless_controllers), SCENARIO(voter_without_its_role),
@@ -397,7 +409,7 @@ const Subject kSubject("alerts", {SCENARIO(dead_nodes),           SCENARIO(vanis
                                   SCENARIO(lost_object),          SCENARIO(cut_link),
                                   SCENARIO(paused_link),          SCENARIO(loss_before_the_first_scrape),
                                   SCENARIO(refused_topic),        SCENARIO(stuck_share_group),
-                                  SCENARIO(blocked_dead_letters)});
+                                  SCENARIO(blocked_dead_letters), SCENARIO(hours_wait_for_a_region)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::alerts

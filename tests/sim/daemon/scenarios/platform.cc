@@ -44,6 +44,19 @@ void Platform::use_archive(const std::string& hourly) {
     cluster("central")["archive"]["hourly"] = {{"topics", hourly}, {"codec", "uncompressed"}};
 }
 
+void Platform::use_acls() const {
+  site_.settings.insert(
+      {{"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
+       {"allow.everyone.if.no.acl.found", "true"},
+       {"super.users", "User:node"},
+       {"sasl.mechanism.controller.protocol", "PLAIN"},
+       {"listener.name.controller.sasl.enabled.mechanisms", "PLAIN"},
+       {"listener.name.controller.plain.sasl.jaas.config",
+        R"(org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="secret" )"
+        R"(user_node="secret";)"}});
+  site_.settings["listener.security.protocol.map"] = "CLIENTS:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT";
+}
+
 Ids Platform::nodes(const std::string& name) {
   return name == "central" ? Ids{4, 5, 6} : name == "us" ? Ids{7, 8, 9} : Ids{1, 2, 3};
 }

@@ -15,6 +15,8 @@ class Platform {
   Json& link() { return description["links"][0]; }
   // All topics, twice a second. The centre also makes hourly files of those that match `hourly`.
   void use_archive(const std::string& hourly = "");
+  // Clients and links are anonymous, and may do everything until a resource has ACLs.
+  void use_acls() const;
 
   static Ids nodes(const std::string& name);
   Operator at(const std::string& name) const { return site_.via(nodes(name)); }

@@ -1,0 +1,282 @@
+// What a link owes and has not copied shows in its state and in `platform verify`, and holds back _SUCCESS
+// and the offsets of groups.
+#include "scenarios/archived.h"
+#include "scenarios/platform.h"
+#include "world/ledger.h"
+
+namespace tributary::sim::daemon::owed_copies {
+namespace {
+
+struct Owing : Platform {
+  explicit Owing(Site& site, const Words& regions = {"eu"})
+      : Platform(site, regions), eu(at("eu")), centre(at("central")) {}
+
+  Json link_state(const std::string& name = "eu") const { return centre.json("link describe {}", name); }
+  void arrive(int bids) const { EVENTUALLY(std::ssize(values("central", "bids")) == bids); }
+  void set_link(const char* verb, const std::string& name = "eu") const {
+    centre.tool("link {} {}", verb, name);
+    os::sleep(kSecond);
+  }
+  void replace_bids() const {
+    eu.tool("topic delete bids");
+    EVENTUALLY(eu.attempt("topic create bids -p 2"));
+    os::sleep(kSecond);
+  }
+
+  const Operator eu, centre;
+};
+
+void first_records_of_an_empty_mirror_expire(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  site.kill(Platform::nodes("central"));
+  platform.eu.produce("orders", Range{0, 110});
+  platform.eu.tool("topic trim-prefix orders -o 100 --no-confirm");
+  platform.start("central");
+  EVENTUALLY(says(platform.run("status"), 1, {"the source deleted offsets 0 to 99"}));
+  EXPECT(says(platform.run("verify"), 1, {"orders-0: missing offsets 0 to 99"}));
+  platform.link()["flows"][1]["lost"] = "gap";
+  EXPECT(says(platform.run("apply"), 0));
+  platform.centre.expect_records("eu.orders", Range{100, 110});
+  platform.deploy("central");
+  EXPECT(says(platform.run("verify"), 1, {"orders-0: missing offsets 0 to 99"}));
+}
+
+void older_records_than_the_flow_are_not_owed(Site& site) {
+  Owing platform(site);
+  const Json flows = std::exchange(platform.link()["flows"], Json::array({platform.link()["flows"][0]}));
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 110});
+  platform.eu.tool("topic trim-prefix orders -o 100 --no-confirm");
+  platform.link()["flows"] = flows;
+  EXPECT(says(platform.run("apply"), 0));
+  platform.centre.expect_records("eu.orders", Range{100, 110});
+  EXPECT(says(platform.run("verify", "--deep"), 0));
+}
+
+void topics_come_and_go_while_the_link_is_away(Site& site) {
+  Owing platform(site);
+  platform.link()["flows"][0]["topics"] = "bids.*";
+  platform.use_archive();
+  platform.begin();
+  platform.eu.produce("bids", {"0", "loss"});
+  platform.arrive(1);
+  os::sleep(6 * kSecond);
+  platform.set_link("pause");
+  platform.eu.tool("topic create bids-short bids-trimmed -p 1");
+  os::sleep(kSecond);  // for the upload of their settings
+  for (const char* topic : {"bids", "bids-short", "bids-trimmed"}) platform.eu.produce(topic, Range{10, 20});
+  platform.eu.tool("topic trim-prefix bids-trimmed -o 4 --no-confirm");
+  platform.eu.tool("topic delete bids-short");
+  platform.replace_bids();
+  platform.set_link("resume");
+  platform.arrive(7);
+  EXPECT(says(platform.run("verify"), 1,
+              {"bids-0: missing offsets 2 to 11", "bids-short-0: missing offsets 0 to 9",
+               "bids-trimmed-0: missing offsets 0 to 3"}));
+  EXPECT(has(platform.link_state().at("reason").get<std::string>(), "was deleted"));
+  EXPECT(says(platform.centre.attempt("link waive eu"), 0, {"bids may lack records of bids"}));
+  EXPECT(says(platform.run("verify", "--deep"), 0));
+  EVENTUALLY(platform.link_state().at("notes").empty());
+}
+
+// Only an archive can tell that nothing came after the last copied record.
+void replace_a_copied_topic(Site& site, bool has_archive) {
+  Owing platform(site);
+  if (has_archive) platform.use_archive();
+  platform.begin();
+  platform.eu.produce("bids", {"0", "loss"});
+  platform.arrive(1);
+  platform.eu.produce("bids", {"loss"});
+  os::sleep(kSecond);
+  platform.replace_bids();
+  os::sleep(6 * kSecond);
+  EXPECT(has_archive ? says(platform.run("verify"), 0)
+                     : says(platform.run("verify"), 1, {"unchecked", "from offset 3 on"}));
+  EXPECT(says(platform.run("verify", fmt::format("--from {}", wall_ms())), 0));
+}
+void copied_topic_is_replaced(Site& site) { replace_a_copied_topic(site, false); }
+void copied_and_archived_topic_is_replaced(Site& site) { replace_a_copied_topic(site, true); }
+
+void right_is_revoked(Site& site) {
+  Owing platform(site);
+  platform.link()["flows"][0]["topics"] = "bids|orders";
+  platform.link()["flows"].erase(1);
+  platform.use_acls();
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.arrive(10);
+  platform.eu.tool("acl add nobody -o read --topic orders --force");
+  EVENTUALLY(platform.link_state().at("state") == "degraded");
+  platform.deploy("central");
+  EVENTUALLY(has(platform.link_state().at("reason").get<std::string>(), "no longer shows its topic orders"));
+  platform.eu.tool("acl remove nobody --topic orders --force");
+  platform.eu.produce("orders", Range{10, 20});
+  platform.arrive(20);
+  EVENTUALLY(platform.link_state().at("state") == "running");
+  EXPECT(says(platform.run("verify", "--deep"), 0));
+}
+
+void second_flow_into_one_topic(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  platform.link()["flows"].push_back({{"name", "losses"},
+                                      {"topics", {"bids", "orders"}},
+                                      {"mode", "gather"},
+                                      {"into", "bids"},
+                                      {"filter", R"(value =~ "loss")"}});
+  EXPECT(says(platform.run("apply"), 0, {"warning", "flow losses does not copy bids into bids"}));
+  EVENTUALLY(platform.link_state().at("state") == "degraded");
+  EXPECT(says(platform.run("verify"), 1, {"flow losses copies none of its records"}));
+  platform.link()["flows"][2]["exclude"] = "bids";
+  EXPECT(says(platform.run("apply"), 0));
+  EVENTUALLY(platform.run("status") && platform.run("verify"));
+}
+
+void idle_link_writes_no_metadata(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  os::sleep(5 * kSecond);
+  const auto settings = [&] { return platform.centre.tool("config list --broker-defaults"); };
+  const std::string before = settings();
+  const auto written = [&] { return count_of(site.files(4).content("__cluster_metadata-0"), "tributary."); };
+  const size_t records = written();
+  EXPECT(has(before, "tributary.account.eu/bids/bids") && records > 0);
+  platform.eu.produce("orders", Range{0, 10});
+  os::sleep(2 * kMinute);
+  EXPECT(settings() == before && written() == records);
+}
+
+bool is_marked(const std::string& file) {
+  return !keys_with({file.substr(0, file.rfind('/')) + "/_SUCCESS"}).empty();
+}
+
+// Returns a file of the hour that waits for the bids of `us`.
+std::string lose_contact_with_us(Site& site, const Owing& platform) {
+  site.kill(Platform::nodes("central"));
+  for (const char* region : {"us", "eu"}) write_hour(platform.at(region), "bids", 0);
+  site.kill(Platform::nodes("us"));
+  platform.start("central");
+  EVENTUALLY(!keys_with({".avro"}).empty());
+  const std::string file = keys_with({".avro"}).front();
+  THROUGHOUT(10 * kSecond, !is_marked(file));
+  status_says(platform.centre, 1, {"the hours of bids get no _SUCCESS", "link us"});
+  double problems = 0;
+  for (const int node : Platform::nodes("central"))
+    problems += site.metric(node, R"(tributary_archive_problems{kind="hourly_source"})");
+  EXPECT(problems == 1);
+  return file;
+}
+
+void hour_waits_for_a_region(Site& site) {
+  Owing platform(site, {"eu", "us"});
+  platform.use_archive("bids");
+  platform.begin();
+  const std::string file = lose_contact_with_us(site, platform);
+  site.start(Platform::nodes("us"));
+  EVENTUALLY(is_marked(file));
+  platform.set_link("pause", "eu");
+  platform.set_link("pause", "us");
+  EXPECT(says(platform.run("verify", "--deep"), 0) && platform.values("central", "bids").size() == 200);
+}
+
+void dead_region_is_waived(Site& site) {
+  Owing platform(site, {"eu", "us"});
+  platform.use_archive("bids");
+  platform.begin();
+  const std::string file = lose_contact_with_us(site, platform);
+  EXPECT(says(platform.centre.attempt("link waive us --dry-run"), 0,
+              {"hours get _SUCCESS without its records"}));
+  THROUGHOUT(3 * kSecond, !is_marked(file));
+  platform.centre.tool("link waive us");
+  EVENTUALLY(is_marked(file));
+  platform.deploy("central");
+  EXPECT(platform.link_state("us").at("is_waived") && has(platform.centre.tool("link list"), "waived at"));
+  platform.start("us");
+  platform.arrive(200);
+  EVENTUALLY(platform.link_state("us").at("is_waived") == false);
+}
+
+void group_has_read_only_one_region(Site& site) {
+  Owing platform(site, {"eu", "us"});
+  platform.link().update({{"groups", "billing"}, {"group_sync_ms", 500}});
+  platform.begin();
+  platform.eu.produce("bids", Range{0, 10});
+  platform.arrive(10);
+  platform.at("us").produce("bids", Range{100, 200});
+  platform.arrive(110);
+  platform.eu.produce("bids", Range{10, 20});
+  platform.arrive(120);
+  platform.deploy("central");  // so that the log has to be searched
+  platform.eu.tool("group seek billing --to end -t bids");
+  const auto unread = [&] {
+    const Offset at = platform.centre.committed("billing", "bids");
+    return at < 0 ? Words{"none"}
+                  : lines_of(platform.centre.tool(R"(consume bids -p 0 -o {}:end -f %v\n)", at));
+  };
+  EVENTUALLY(unread().size() == 110);
+  THROUGHOUT(3 * kSecond, unread().front() == "100");
+  platform.at("us").tool("group seek billing --to end -t bids");
+  EVENTUALLY(unread().empty());
+}
+
+void failback_names_groups_that_stay_behind(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.eu.tool("group seek billing --to end -t orders");
+  platform.centre.expect_records("eu.orders", Range{0, 10});
+  EXPECT(says(platform.centre.attempt("link promote eu"), 0, {"copies no offsets of consumer groups"}));
+  platform.eu.tool("link create central --source {} --topic eu.orders --into orders", site.address(4));
+  EVENTUALLY(says(platform.eu.attempt("link failback central --dry-run"), 0, {"consumer group billing"}));
+}
+
+void files_of_a_late_hour_are_lost(Site& site) {
+  Owing platform(site);
+  platform.use_archive("eu.orders");
+  platform.begin();
+  std::string lines;
+  for (int i = 0; i < 200; ++i) lines += fmt::format("{} <value-{}>\n", hour(i < 100 ? 5 : 3), i);
+  platform.eu.feed(lines).tool(R"(produce orders -f '%d %v\n')");
+  EVENTUALLY(hourly_rows().size() == 200 && platform.run("verify"));
+  const Objects lost = lose({keys_with({".avro"}).front()});
+  EXPECT(says(platform.run("verify"), 1, {"missing offsets 100 to 199"}));
+  EXPECT(has(platform.centre.tool("archive rewrite-hourly --dry-run"), lost.begin()->first));
+  EXPECT(hourly_rows().size() == 100);
+  EXPECT(has(platform.centre.tool("archive rewrite-hourly eu.orders"), "WRITTEN"));
+  EXPECT(object_at(lost.begin()->first) == lost.begin()->second && says(platform.run("verify", "--deep"), 0));
+  EXPECT(has(platform.centre.tool("archive rewrite-hourly"), "no file was written"));
+
+  lose({lost.begin()->first});
+  platform.cluster("central")["archive"]["hourly"]["layout"] = "hive";
+  platform.render();
+  platform.deploy("central");
+  EXPECT(says(platform.centre.attempt("archive rewrite-hourly"), 1,
+              {"is not named as brokers would name it now"}));
+  EXPECT(hourly_rows().size() == 100);
+}
+
+void verify_waits_once_for_the_store(Site& site) {
+  Owing platform(site);
+  for (int i = 0; i < 15; ++i)
+    platform.cluster("central")["topics"][fmt::format("orders-{}", i)] = {{"partitions", 1}};
+  platform.use_archive("orders-.*");
+  platform.begin();
+  overload();
+  const Outcome done = platform.run("verify", "", kMinute);
+  EXPECT(says(done, 1, {"orders-14: unchecked", "topics that the source has deleted"}));
+}
+
+const Subject kSubject("owed-copies",
+                       {SCENARIO(first_records_of_an_empty_mirror_expire),
+                        SCENARIO(older_records_than_the_flow_are_not_owed),
+                        SCENARIO(topics_come_and_go_while_the_link_is_away),
+                        SCENARIO(copied_topic_is_replaced), SCENARIO(copied_and_archived_topic_is_replaced),
+                        SCENARIO(right_is_revoked), SCENARIO(second_flow_into_one_topic),
+                        SCENARIO(idle_link_writes_no_metadata), SCENARIO(hour_waits_for_a_region),
+                        SCENARIO(dead_region_is_waived), SCENARIO(group_has_read_only_one_region),
+                        SCENARIO(failback_names_groups_that_stay_behind),
+                        SCENARIO(files_of_a_late_hour_are_lost), SCENARIO(verify_waits_once_for_the_store)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::owed_copies
