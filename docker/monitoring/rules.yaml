@@ -172,7 +172,7 @@ groups:
           summary: "{{ $labels.instance }} cannot write to the archive"
           description: "Brokers keep trying. tributary archive status shows the reason"
       - alert: ArchiveProblem
-        expr: tributary_archive_problems{kind!~"store|upload|settings"} > 0
+        expr: tributary_archive_problems{kind!~"store|upload|settings|hourly_source"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -194,6 +194,14 @@ groups:
         annotations:
           summary: "Hourly files of {{ $labels.topic }} lack records that are {{ $value }} s old"
           description: "Their hours have no _SUCCESS yet, so jobs wait. tributary archive status says what fails"
+      - alert: HourlyFilesWaitForSource
+        expr: tributary_archive_problems{kind="hourly_source"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The hours of {{ $value }} topics on {{ $labels.instance }} get no _SUCCESS, because a link lacks records"
+          description: >-
+            tributary archive status names the link. Bring its source back, or stop waiting for it with tributary link waive
       - alert: ArchiveLostRecords
         expr: >-
           increase(tributary_archive_lost_offsets_total[10m]) > 0
