@@ -11,6 +11,7 @@
 //
 // The parsers ignore unknown fields, because a newer node may have written them.
 #pragma once
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -46,6 +47,9 @@ struct Generation {
 
   Offset start_of(size_t partition) const {
     return starts && partition < starts->size() ? (*starts)[partition] : -1;
+  }
+  bool began_late() const {
+    return late_ms > 0 && starts && std::ranges::any_of(*starts, [](Offset start) { return start > 0; });
   }
   bool operator==(const Generation&) const = default;
 };

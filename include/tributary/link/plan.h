@@ -126,7 +126,6 @@ struct Destination {
 
 // In the cluster's dynamic configuration, with the name of a link: the cluster that it copies from.
 inline constexpr std::string_view kLinkedConfigPrefix = "tributary.linked.";
-std::string linked_cluster(std::string_view link, const control::Image& image);  // empty: not known
 Plan make_plan(const LinkDefinition& link, const SourceCatalog& source, std::span<const ChosenTopic> topics,
                const Destination& here);
 

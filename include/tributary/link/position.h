@@ -27,7 +27,7 @@ struct SourceKey {
   auto operator<=>(const SourceKey&) const = default;
 };
 
-// Cluster ids and topics. An empty topic stands for all of its cluster.
+// Cluster ids and topics.
 using SourceNames = std::set<std::pair<std::string, std::string>>;
 
 // Consecutive offsets of the source whose records were kept.

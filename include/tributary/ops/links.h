@@ -32,6 +32,7 @@ struct LinkStatus {
   std::vector<LinkReturn> returns;
   std::vector<LinkTopic> notes;  // how mirrors differ from their sources, and which sources were deleted
   TimestampMs waived_ms = 0;     // of the last `link waive`; 0: there was none
+  bool has_source = false;       // it reaches its source, and all its topics there
   bool is_waived = false;        // nothing waits for its source until that is back
   Json audit;  // the last result of `platform verify`; only link_list() and link_describe() read it
 

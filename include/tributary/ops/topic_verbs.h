@@ -109,6 +109,8 @@ struct PlannedTrim {
   Offset start = 0;   // the first offset now
   Offset offset = 0;  // the first offset to keep
   int32_t leader = -1;
+  // What DeleteRecords names. It is 0 for a time before all records here: mirrors may have later ones.
+  Offset asked = 0;
 };
 // Changes nothing.
 Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOptions& options);

@@ -50,14 +50,16 @@ struct Link {
   std::vector<LinkTopic> topics = {};
   std::vector<LinkReturn> returns = {};
   std::vector<LinkTopic> notes = {};
-  int64_t waived_ms = 0;   // of the last waiver; 0: there was none
-  bool is_waived = false;  // nothing waits for its source
+  int64_t waived_ms = 0;    // of the last waiver; 0: there was none
+  bool has_source = false;  // its coordinator reaches the source, and all its topics there
+  bool is_waived = false;   // nothing waits for its source
 
   void fields(auto& f) {
     const bool first = f.has(!state.empty());
     if (first) f("cluster_id", cluster_id, "coordinator", coordinator, "definition", definition);
     if (first || !flows.empty()) f("flows", flows);
     if (first) f("group_errors", group_errors, "group_offsets", group_offsets);
+    if (f.has(has_source)) f("has_source", has_source);
     if (f.has(is_waived)) f("is_waived", is_waived);
     f.required("name", name);
     if (f.has(!notes.empty())) f("notes", notes);

@@ -62,6 +62,7 @@ LinkReport LinkAgent::report() const {
   report.reason = !fault_.empty() ? fault_ : source_.fault();
   if (source_.catalog()) report.cluster_id = source_.catalog()->cluster_id;
   report.coordinator = speaks_;
+  report.has_source = speaks_ && has_source();
   report.refused = refused_;
   report.warnings = warnings_;
   for (const auto* notes : {&deleted_sources_, &remarks_}) report.notes.insert(notes->begin(), notes->end());
@@ -96,6 +97,7 @@ void LinkAgent::plan() {
   link::Plan plan = make_plan();
   source_.want_details(speaks_ ? SourceWatch::Details{plan.without_ends, plan.without_starts, plan.absent}
                                : SourceWatch::Details{});
+  has_all_sources_ = plan.has_all_sources;
   end_waiver(plan);
   say_news(plan);
   groups_.follow(source_.catalog(), plan);
@@ -109,8 +111,7 @@ void LinkAgent::end_waiver(link::Plan& plan) {
   const auto waiver = link::read_waiver(link_->name, image_->find_config(control::ResourceType::kBroker, ""));
   if (std::exchange(waiver_, waiver) != waiver) answers_before_waiver_ = source_.answers();
   source_.tell_each_answer(speaks_ && waiver.covers_source);
-  const bool is_back =
-      plan.has_all_sources && source_.fault().empty() && source_.answers() >= answers_before_waiver_ + 2;
+  const bool is_back = has_source() && source_.answers() >= answers_before_waiver_ + 2;
   if (waiver.covers_source && is_back)
     plan.notes.emplace(link::waiver_key(link_->name), to_json(link::Waiver{waiver.time_ms, false}));
 }

@@ -37,6 +37,7 @@ class LinkAgent {
   void plan();
   link::Plan make_plan() const;
   void say_news(const link::Plan& plan);
+  bool has_source() const { return has_all_sources_ && source_.fault().empty(); }
   void end_waiver(link::Plan& plan);
   void share_out(link::Plan& plan);
 
@@ -65,6 +66,7 @@ class LinkAgent {
   bool speaks_ = false;            // this broker coordinates the link
   std::vector<LinkWorkPtr> work_;  // by shard
   std::shared_ptr<const LinkWork::Targets> targets_;
+  bool has_all_sources_ = false;  // as in the last plan
   link::Waiver waiver_;
   uint64_t answers_before_waiver_ = 0;
 };

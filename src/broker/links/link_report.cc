@@ -142,6 +142,7 @@ class LinkParts {
         link_{link.name,         link.state,       link.reason,           link.cluster_id,
               {link.definition}, link.coordinator, link.groups.committed, link.groups.errors} {
     link_.waived_ms = link.waiver.time_ms;
+    link_.has_source = link.has_source;
     link_.is_waived = link.waiver.covers_source;
     if (to_text(link_).size() > kMostOfText) link_.definition = {};
     size_ = to_text(link_).size();

@@ -81,6 +81,7 @@ struct LinkReport {
   std::map<std::string, Result<link::MirrorTopic>> returns;  // as in link::Plan
   GroupSyncReport groups;
   link::Waiver waiver;
+  bool has_source = false;  // as in reports::Link
 };
 
 struct LinksReport {

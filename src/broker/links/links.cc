@@ -159,7 +159,7 @@ void Links::tell_shards(const std::map<std::string, std::string>& definitions) c
   for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, topics, expected, names] {
       shard.links().set_gathered(topics, expected);
-      shard.links().keep_counts_of(names);
+      shard.links().set_defined(names);
     });
   }
 }
@@ -189,12 +189,9 @@ Links::Limit Links::limit_of(const std::string& link, link::GroupOffset& offset)
     if (name == link || !topic || !held.groups || !held.groups->match(offset.group) ||
         !held.gathered.contains(topic->name))
       continue;
-    if (held.waiver.covers_source) {
-      offset.read.emplace(link::linked_cluster(name, *image_), "");
-      continue;
-    }
-    limit.offset = std::min(limit.offset, held.agent ? held.agent->group_offsets().limit_for(offset) : -1);
-    if (limit.offset < 0) return {-1, name};
+    const Offset own = held.agent ? held.agent->group_offsets().limit_for(offset) : -1;
+    if (own < 0 && !held.waiver.covers_source) return {-1, name};
+    if (own >= 0) limit.offset = std::min(limit.offset, own);  // otherwise its records count as unread
   }
   return limit;
 }

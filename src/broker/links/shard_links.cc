@@ -393,7 +393,8 @@ CountsByFlow ShardLinks::counts() const {
   return counts;
 }
 
-void ShardLinks::keep_counts_of(const std::set<std::string>& links) {
+void ShardLinks::set_defined(const std::set<std::string>& links) {
+  defined_ = links;
   std::erase_if(earlier_counts_, [&](const auto& one) { return !links.contains(std::get<0>(one.first)); });
 }
 
@@ -446,8 +447,9 @@ void ShardLinks::report_rest(const replica::Partition& partition, std::vector<Co
   if (mirror == nullptr || mirror->link.empty()) return;
   const auto link = links_.find(mirror->link);
   if (link != links_.end() && link->second.feeds(partition)) return;
-  // A promoted mirror is reported only as long as its link has work on this shard.
-  if (mirror->state == link::MirrorTopicState::kPromoted && link == links_.end()) return;
+  if (mirror->state == link::MirrorTopicState::kPromoted && link == links_.end() &&
+      !defined_.contains(mirror->link))
+    return;
   CopyReport& report = copies.emplace_back();
   report.link = mirror->link;
   report.flow = mirror->flow;

@@ -171,7 +171,7 @@ class ShardLinks final : public ShardPart {
   void report(std::vector<CopyReport>& copies) const;
   // They never fall while their link and their topic exist: not with a pause, nor with another leader.
   CountsByFlow counts() const;
-  void keep_counts_of(const std::set<std::string>& links);
+  void set_defined(const std::set<std::string>& links);
   void translate(const std::string& name, const std::shared_ptr<OffsetsToTranslate>& left);
 
   // Finds out which topics are mirrors, since only their links may write to them.
@@ -212,6 +212,7 @@ class ShardLinks final : public ShardPart {
   std::map<std::string, ShardLink> links_;
   std::map<std::pair<Uuid, int32_t>, Restored> restored_;
   std::shared_ptr<const link::GatheredTopics> gathered_ = std::make_shared<const link::GatheredTopics>();
+  std::set<std::string> defined_;                  // the names of all links
   std::shared_ptr<const ExpectedLinks> expected_;  // null until the definitions are read
   std::shared_ptr<const link::MirrorTopics> mirrors_ = std::make_shared<const link::MirrorTopics>();
 };

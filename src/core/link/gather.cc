@@ -169,7 +169,7 @@ std::variant<Offset, GatherPartition::FirstRecordSearch> GatherPartition::first_
     const SourceKey& key = position.source;
     const PositionTable::Stream& stream = *table_.find(key);
     if (stream.kept_count == 0 || key.cluster_id == home_.cluster_id ||
-        topics.contains({key.cluster_id, key.topic}) || topics.contains({key.cluster_id, ""}))
+        topics.contains({key.cluster_id, key.topic}))
       continue;
     FirstRecord& known = first_records_[key];
     if (known.here < log.start_offset()) {

@@ -127,7 +127,7 @@ void GroupOffsets::note_read(const Key& key, GroupOffset& offset) {
 Offset GroupOffsets::limit_for(GroupOffset& other) const {
   const Place place{other.feed().into, other.feed().into_partition};
   if (const auto found = translated_.find(key_of(other)); found != translated_.end()) {
-    other.read.insert(found->second.read.begin(), found->second.read.end());
+    if (found->second.here >= 0) other.read.insert(found->second.read.begin(), found->second.read.end());
     return found->second.here;
   }
   const bool knows_all = surveyed_.contains(place) && translated_.size() < kMostKnown;

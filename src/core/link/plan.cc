@@ -122,7 +122,7 @@ void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {
     planned.origins.clear();
   }
   // Without this check, two clusters would copy each other's copies for ever.
-  if (std::ranges::count(planned.origins, here_.cluster_id) > 0) return leave_out(planned.into);
+  if (std::ranges::count(planned.origins, here_.cluster_id) > 0) return leave_out(planned);
   planned.start = starts_.find(chosen, there);
   open_account(planned);
   is_fed_ = false;
@@ -172,8 +172,16 @@ void Planner::warn_of_displaced_flows(const ChosenTopic& chosen) {
 }
 
 // Reports why a topic that came from this cluster is not copied.
-void Planner::leave_out(const std::string& into) {
+void Planner::leave_out(const PlannedTopic& planned) {
+  const std::string& into = planned.into;
   if (!here_.image.find_topic(into)) return;
+  if (link_.flows[planned.flow].mode == FlowMode::kGather && account_of(planned) != nullptr) {
+    const std::string why = fmt::format(
+        "its source {0} is in a failback; it goes on after 'tributary link promote {1} --topic {0}' there",
+        planned.topic, planned.there.mirror->link);
+    wait_for(into, why);
+    refuse(into, why);
+  }
   plan_.returns.emplace(into, fail(Errc::kInvalidArgument,
                                    "it is still a mirror in the source cluster; promote it there first"));
   const MirrorTopic* record = here_.mirrors.find(into);
@@ -248,14 +256,6 @@ std::vector<ChosenTopic> choose_topics(const LinkDefinition& link, const SourceC
     }
   }
   return chosen;
-}
-
-std::string linked_cluster(std::string_view link, const control::Image& image) {
-  const control::ConfigMap* defaults = image.find_config(control::ResourceType::kBroker, "");
-  const std::string key = fmt::format("{}{}", kLinkedConfigPrefix, link);
-  if (defaults == nullptr || !defaults->contains(key)) return {};
-  const std::string& noted = defaults->at(key);
-  return noted.substr(noted.find(' ') + 1);
 }
 
 Plan make_plan(const LinkDefinition& link, const SourceCatalog& source, std::span<const ChosenTopic> topics,

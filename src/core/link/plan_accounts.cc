@@ -62,7 +62,7 @@ void Planner::open_account(const PlannedTopic& planned) {
     all.erase(known);
   } else if (const auto begun = stored_.flows.find(flow.name); begun != stored_.flows.end()) {
     const bool is_copy = there.mirror && there.mirror->describes(there.id);  // these begin at any offset
-    if (!is_copy && begun->second.choice == choice_in(source_.cluster_id, flow))
+    if (!is_copy && !flow.archive && begun->second.choice == choice_in(source_.cluster_id, flow))
       present.late_ms = here_.now_ms;
   }
   for (Generation& former : all) note_gone(former, false, here_.now_ms);
@@ -165,11 +165,18 @@ void Planner::settle_generations(const AccountName& name, Account& account) {
       has_policy(name.into, "delete")
           ? parse_number<int64_t>(setting_in_force(name.into, "retention.ms")).value_or(-1)
           : -1;
+  const auto is_settled = [&](TimestampMs event_ms) {
+    return (retention_ms >= 0 && here_.now_ms - event_ms > retention_ms) || stored_.waiver.covers(event_ms);
+  };
   std::erase_if(account.generations, [&](const Generation& one) {
-    const bool has_expired = retention_ms >= 0 && here_.now_ms - one.gone_ms > retention_ms;
-    return one.gone_ms > 0 && !one.is_hidden && (has_expired || stored_.waiver.covers(one.gone_ms));
+    return one.gone_ms > 0 && !one.is_hidden && is_settled(one.gone_ms);
   });
   for (const Generation& one : account.generations) {
+    if (one.began_late() && !is_settled(one.late_ms))
+      plan_.deleted_sources[name.into] = fmt::format(
+          "its source {} had deleted records when the link first saw it; 'tributary link waive {}' accepts "
+          "that",
+          name.topic, link_.name);
     if (one.gone_ms == 0 || one.is_hidden) continue;
     plan_.deleted_sources[name.into] = fmt::format(
         "its source {} (id {}) was deleted before {}, and may have had records that were not copied; "

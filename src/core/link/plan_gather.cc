@@ -68,8 +68,9 @@ void Planner::gather(const PlannedTopic& planned) {
   const bool keeps_producers =
       flow.replay && (link_.name == aside_link(planned.topic) || link_.name == aside_link(planned.into));
   const bool keeps_tombstones = !flow.replay && !flow.filter.empty() && has_policy(topic->name, "compact");
-  const std::optional<TopicStart> start = accounted_start(planned, *topic);
+  std::optional<TopicStart> start = accounted_start(planned, *topic);
   if (!start) return;
+  skip_mirrored(planned, *topic, *start);
   if (flow.replay || there.partitions.empty() || layout.reader_of(there.partitions.size() - 1))
     note_fed(*topic);
   for (size_t i = 0; i < there.partitions.size(); ++i) {
@@ -83,6 +84,16 @@ void Planner::gather(const PlannedTopic& planned) {
       plan_.feeds.back().keeps_tombstones = keeps_tombstones;
     }
   }
+}
+
+// A promoted mirror has the first records of its source already.
+void Planner::skip_mirrored(const PlannedTopic& planned, const control::TopicImage& topic,
+                            TopicStart& start) const {
+  const FlowDefinition& flow = link_.flows[planned.flow];
+  if (flow.start.kind != StartAt::Kind::kEarliest || flow.replay || is_own_source()) return;
+  const Lineage source = descend({source_.cluster_id, planned.topic, planned.there.id}, planned.lineage);
+  if (auto ends = common_ends(lineage_here(topic), source, planned.there.partitions.size()))
+    start.ends = std::move(*ends);
 }
 
 // `topic` is null if the target does not exist.
@@ -101,9 +112,9 @@ std::string Planner::fault_of_target(const PlannedTopic& planned, const control:
       topic != nullptr && (topic->id == gathered || (record != nullptr && record->describes(topic->id)));
   if (gathered.is_zero() || is_there || !here_.is_archived(planned.into)) return {};
   return fmt::format(
-      "it was deleted, and the archive has its records. Run 'tributary restore {}', or gather anew with "
-      "'tributary config unset --broker-defaults {}'",
-      planned.into, key);
+      "it was deleted, and the archive has its records. {} 'tributary restore {}', or gather anew with "
+      "'tributary config unset --broker-defaults {}', which gives records second rows in any hourly files",
+      topic != nullptr ? "Delete the new topic and run" : "Run", planned.into, key);
 }
 
 // A restored or promoted topic has the positions where its ancestor had them.

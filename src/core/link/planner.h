@@ -25,7 +25,7 @@ class Planner {
   std::string setting(const std::string& key) const;  // of the whole cluster; empty if there is none
   std::string fault_of_source(std::span<const ChosenTopic> topics);
   void plan_topic(const ChosenTopic& chosen, const SourceTopic& there);
-  void leave_out(const std::string& into);
+  void leave_out(const PlannedTopic& planned);
   void warn_of_idle_flows(std::span<const ChosenTopic> topics);
   void warn_of_displaced_flows(const ChosenTopic& chosen);
   void wait_for(const std::string& into, const std::string& why);
@@ -62,6 +62,7 @@ class Planner {
 
   void gather(const PlannedTopic& planned);
   std::string fault_of_target(const PlannedTopic& planned, const control::TopicImage* topic) const;
+  void skip_mirrored(const PlannedTopic& planned, const control::TopicImage& topic, TopicStart& start) const;
   GatherLayout layout_of(const control::TopicImage& topic) const;
   GatherLayout keep_layout(const control::TopicImage& topic, size_t sources);
   bool refuses_name(const std::string& name);

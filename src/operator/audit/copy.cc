@@ -15,6 +15,7 @@ void Copy::look() {
   if (!found) return;
   reached_ = found->reached < 0 ? first_owed() : found->reached;
   is_final_ = found->is_final;
+  began_ = found->began;
   progress_ = found->steps;
   first_progress_ = std::min(first_progress_, progress_);
 }
@@ -26,6 +27,12 @@ const link::Generation* Copy::generation() const {
   return last.topic_id == subject_.topic_id ? &last : nullptr;
 }
 
+Offset Copy::common_end(const link::Lineage& lineage) const {
+  const auto index = static_cast<size_t>(id_.second);
+  const auto ends = link::common_ends(route_.source.lineage(id_.first), lineage, index + 1);
+  return ends ? ends->back() : -1;
+}
+
 Offset Copy::first_owed() const {
   const Offset seen = generation() != nullptr ? generation()->start_of(static_cast<size_t>(id_.second)) : -1;
   const bool counts = seen >= 0 && flow_.start.kind == link::StartAt::Kind::kEarliest && !flow_.archive;
@@ -35,9 +42,8 @@ Offset Copy::first_owed() const {
 // A topic that is newer than its flow is owed from its first record on.
 void Copy::check_late_start() {
   const link::Generation* own = generation();
-  if (own == nullptr || own->late_ms == 0 || route_.accounts.waiver.covers(own->late_ms) || flow_.archive)
-    return;
-  const Range early = reach().within({0, own->start_of(static_cast<size_t>(id_.second))});
+  if (own == nullptr || own->late_ms == 0 || route_.accounts.waiver.covers(own->late_ms)) return;
+  const Range early = reach().within({0, std::min(began_, own->start_of(static_cast<size_t>(id_.second)))});
   if (early.empty()) return;
   report(Kind::kMissing, Stage::kLink, early, "the source deleted them before the link first saw the topic");
   note_missed(early);

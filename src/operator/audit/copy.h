@@ -45,6 +45,7 @@ class Copy {
     Offset reached = -1;    // the target shows what became of all earlier offsets; -1: the link has not begun
     int64_t steps = 0;      // grows while the link works
     bool is_final = false;  // the link is to copy no more
+    Offset began = INT64_MAX;  // the link has begun here, or earlier
   };
   virtual Result<Progress> find_progress() = 0;
   // Checks what needs no records. Returns the offsets before the start of the target's log.
@@ -68,6 +69,10 @@ class Copy {
   Range reach() const { return {log_.span.from > log_.start ? log_.span.from : 0, log_.span.until}; }
   void note_missed(Range offsets);
   link::AccountName account_name() const { return {subject_.link, subject_.into, subject_.topic}; }
+  // Returns up to where the source has the records of a topic with this lineage; -1: they have none in
+  // common.
+  Offset common_end(const link::Lineage& lineage) const;
+  Offset began() const { return began_; }
   const link::Generation* generation() const;  // null if the source's topic has no account
 
   Route& route_;
@@ -88,7 +93,7 @@ class Copy {
   Status check_passed();
   void add(const Ledger& ledger);
 
-  Offset reached_ = -1;
+  Offset reached_ = -1, began_ = INT64_MAX;
   int64_t progress_ = 0, first_progress_ = INT64_MAX;
   bool is_final_ = false;
   std::string obstacle_;  // why the progress is not known

@@ -101,6 +101,7 @@ Result<Copy::Progress> GatheredCopy::find_progress() {
       if (shared) streams_.push_back({&log, last, *shared});
       if (shared.value_or(0) == 0) continue;
       progress.reached = std::max(progress.reached, streams_.back().read().until);
+      progress.began = std::min(progress.began, last.omitted.began);
       progress.is_final |= flow_.end == last.done_until;
     }
   }
@@ -223,6 +224,10 @@ Result<Range> GatheredCopy::check_offsets() {
     nameless_ = head->nameless;
     omitted_at_head_ = first->second.omitted;
   }
+  // The flow may have had another start when the link began, and the target may have been a mirror before.
+  if (deleted.from == 0 && began() != INT64_MAX && !cleanup_.is_compacted)
+    deleted.until = std::max(deleted.until, began());
+  deleted.from = std::max(deleted.from, common_end(route_.target.lineage(subject_.into)));
   return deleted;
 }
 

@@ -102,6 +102,22 @@ Result<std::optional<link::SourcePosition>> last_position(Route& route, const Su
   return std::nullopt;
 }
 
+// Returns the source's offset at which the subject's mirror ends.
+Result<Offset> mirrored_end(Route& route, const Subject& subject) {
+  const auto here = route.here.find({subject.into, subject.partition});
+  if (here == route.here.end()) return 0;
+  TRIBUTARY_ASSIGN(const Log log, Result<Log>(here->second));
+  return route.target.mirror(subject.into)->shifts_of(subject.partition).there(log.end);
+}
+
+// Whoever deletes a mirror, or promotes it, gives up what it lacks.
+bool is_still_owed(const Route& route, const OwedTopic& owed, const Uuid& id) {
+  const link::MirrorTopic* mirror = route.target.mirror(owed.into);
+  return owed.flow->mode == link::FlowMode::kGather ||
+         (mirror != nullptr && mirror->topic_id == id && link::is_copied(mirror->state) &&
+          route.target.topic(owed.into) != nullptr);
+}
+
 Status check_gone_partition(Route& route, const GoneTopic& gone, const Subject& subject) {
   const auto report = [&](Range offsets, std::string reason) {
     if (!offsets.empty())
@@ -118,7 +134,12 @@ Status check_gone_partition(Route& route, const GoneTopic& gone, const Subject& 
   }
   if (last && gone.owed.flow->end == last->done_until) return {};
   const Offset start = std::max<Offset>(gone.generation.start_of(static_cast<size_t>(subject.partition)), 0);
-  const Offset read = last ? last->next : start;
+  Offset read = last ? last->next : start;
+  if (const link::MirrorTopic* mirror = route.target.mirror(subject.into);
+      mirror != nullptr && mirror->topic_id == subject.topic_id) {
+    TRIBUTARY_ASSIGN(const Offset mirrored, mirrored_end(route, subject));
+    read = std::max(read, mirrored);
+  }
   if (gone.generation.late_ms > 0 && !route.accounts.waiver.covers(gone.generation.late_ms))
     report({0, start}, "the source deleted them before the link first saw the topic");
   std::optional<Offset> end;
@@ -135,14 +156,14 @@ Status check_gone_partition(Route& route, const GoneTopic& gone, const Subject& 
                     subject.topic_id.to_string(), read, way_out));
   report({read, *end},
          fmt::format("the source deleted the topic before the link had read them. 'tributary restore "
-                     "{} --topic-id {} --into NAME' in {} brings them back; {}",
+                     "{} --topic-id {} --into NAME' in {} brings them back, but a flow that selects NAME "
+                     "copies its earlier records again; {}",
                      subject.topic, subject.topic_id.to_string(), subject.cluster, way_out));
   return {};
 }
 
 }  // namespace
 
-// A mirror whose source is gone stands still, which is a finding already.
 std::vector<GoneTopic> find_gone_topics(Route& route, const link::LinkDefinition& running,
                                         const Subject& link) {
   const FlowPatterns patterns(running);
@@ -150,9 +171,10 @@ std::vector<GoneTopic> find_gone_topics(Route& route, const link::LinkDefinition
   for (const auto& [name, account] : route.accounts.topics) {
     const std::vector<OwedTopic> selected = patterns.select(name.topic);
     const auto owed = std::ranges::find(selected, name.into, &OwedTopic::into);
-    if (owed == selected.end() || owed->flow->mode == link::FlowMode::kMirror) continue;
+    if (owed == selected.end()) continue;
     for (const link::Generation& one : account.generations) {
-      if (!lives_on(route.source, name.topic, one.topic_id) && !route.accounts.waiver.covers(one.gone_ms))
+      if (is_still_owed(route, *owed, one.topic_id) && !lives_on(route.source, name.topic, one.topic_id) &&
+          !route.accounts.waiver.covers(one.gone_ms))
         gone.push_back({*owed, one});
     }
   }

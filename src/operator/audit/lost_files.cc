@@ -1,6 +1,7 @@
 #include "tributary/audit/lost_files.h"
 
 #include "hourly_listing.h"
+#include "log_reader.h"
 #include "stages.h"
 #include "tributary/base/text.h"
 #include "tributary/ops/archives.h"
@@ -33,6 +34,7 @@ class Rewriter {
 
 Status Rewriter::list_files(const std::string& topic) {
   if (topic == topic_) return {};
+  TRIBUTARY_TRY(side_.refresh());
   TRIBUTARY_ASSIGN(const auto hourly, ops::ask_archive(side_.session(), reports::kHourlyTopics));
   folder_ = hourly.folder.value_or("");
   TRIBUTARY_ASSIGN(const auto files, list_hourly_files(side_, folder_, topic, std::nullopt));
@@ -81,10 +83,16 @@ Status Rewriter::check_names(const Subject& subject, const std::vector<HourlyFil
 Status Rewriter::repair(const Finding& finding) {
   const Subject& subject = finding.subject;
   TRIBUTARY_TRY(list_files(subject.topic));
+  RecordReader records(side_, {subject.topic, subject.partition}, finding.offsets.until);
   for (Offset next = finding.offsets.from; next < finding.offsets.until;) {
     TRIBUTARY_ASSIGN(const auto made, remake(subject, next, {}));
-    if (made.empty())
-      return fail(Errc::kNotFound, fmt::format("the archive cannot give offset {} a file", next));
+    if (made.empty()) {  // markers and the positions of links need no file
+      TRIBUTARY_ASSIGN(const Record* record, records.first_in({next, finding.offsets.until}));
+      if (record != nullptr && record->offset == next)
+        return fail(Errc::kNotFound, fmt::format("the archive cannot give offset {} a file", next));
+      next = record != nullptr ? record->offset : finding.offsets.until;
+      continue;
+    }
     TRIBUTARY_TRY(check_names(subject, made));
     std::vector<std::string> lost;
     Offset until = next + 1;

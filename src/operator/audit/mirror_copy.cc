@@ -13,7 +13,6 @@ class MirrorCopy final : public Copy {
   using Copy::Copy;
 
  private:
-  Offset common_end(const link::Lineage& lineage) const;
   Result<Progress> find_progress() override;
   Result<Offset> beginning();
   void check_gaps(Offset start);
@@ -28,13 +27,6 @@ class MirrorCopy final : public Copy {
   link::OffsetShifts shifts_;
   std::optional<Offset> left_at_;  // if it is promoted
 };
-
-// Returns up to where the source has the records of such a topic.
-Offset MirrorCopy::common_end(const link::Lineage& lineage) const {
-  const auto index = static_cast<size_t>(id_.second);
-  const auto ends = link::common_ends(route_.source.lineage(id_.first), lineage, index + 1);
-  return ends ? ends->back() : -1;
-}
 
 Result<Copy::Progress> MirrorCopy::find_progress() {
   using State = link::MirrorTopicState;
@@ -60,8 +52,10 @@ Result<Copy::Progress> MirrorCopy::find_progress() {
     return obstacle("lacks the partition");
   }
   shifts_ = record->shifts_of(id_.second);
+  if (!is_promoted && here_.end == 0) return Progress{};
   if (!is_promoted)
-    return Progress{here_.end == 0 ? -1 : std::min(shifts_.there(here_.stable), fork), here_.end};
+    return Progress{std::min(shifts_.there(here_.stable), fork), here_.end, false,
+                    shifts_.there(here_.start)};
 
   if (std::ranges::count(record->ends, -1) > 0)
     return obstacle("was promoted, and does not know at which offsets");
@@ -159,9 +153,9 @@ Status MirrorCopy::compare_hours(Range held) {
 Result<Range> MirrorCopy::check_offsets() {
   const Offset start = shifts_.there(here_.start);
   const Range held = judged().within({start, INT64_MAX});
-  TRIBUTARY_ASSIGN(const Offset began, beginning());
+  TRIBUTARY_ASSIGN(const Offset first, beginning());
   for (Tally& tally : tallies_) {
-    tally.kept = tally.offsets.within(judged()).within({std::min(began, start), INT64_MAX}).size();
+    tally.kept = tally.offsets.within(judged()).within({std::min(first, start), INT64_MAX}).size();
     tally.held = tally.offsets.within(held).size();
   }
   check_gaps(start);
@@ -172,7 +166,7 @@ Result<Range> MirrorCopy::check_offsets() {
     const auto owe = [this](Ledger& ledger) { return owe_all(ledger.window(), Debt::kNotCopied, ledger); };
     TRIBUTARY_TRY(examine(rest.within(log_.span), owe, finding_of(Debt::kNotCopied, subject_, {})));
   }
-  return Range{began, start};
+  return Range{first, start};
 }
 
 // The cleaner of the mirror may be ahead of that of the source.

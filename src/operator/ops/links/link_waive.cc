@@ -15,12 +15,10 @@ std::vector<std::string> cover_accounts(const link::LinkAccounts& accounts, link
     for (const link::Generation& one : account.generations) {
       waiver.time_ms = std::max({waiver.time_ms, one.gone_ms, one.late_ms});
       const std::string topic = fmt::format("{} (id {})", name.topic, one.topic_id.to_string());
-      const bool began_late =
-          one.starts && std::ranges::any_of(*one.starts, [](Offset at) { return at > 0; });
       if (one.gone_ms > 0 && !accounts.waiver.covers(one.gone_ms)) {
         accepted.push_back(fmt::format("{} may lack records of {}, which the source {}", name.into, topic,
                                        one.is_hidden ? "no longer shows to the link" : "has deleted"));
-      } else if (one.late_ms > 0 && began_late && !accounts.waiver.covers(one.late_ms)) {
+      } else if (one.began_late() && !accounts.waiver.covers(one.late_ms)) {
         accepted.push_back(fmt::format("{} lacks the first records of {}", name.into, topic));
       }
     }
@@ -36,15 +34,17 @@ Result<LinkChanges> link_waive(Session& session, const LinkNameOptions& options)
   if (link.state == "deleted" || link.is_replay || link.name.starts_with('@'))
     return fail(Errc::kInvalidArgument, fmt::format("nothing waits for link {}", link.name));
   TRIBUTARY_ASSIGN(const control::ConfigMap defaults, read_broker_defaults(session));
-  link::Waiver waiver{session.now(), link.state != "running"};
+  link::Waiver waiver{session.now(), !link.has_source && link.state != "running"};
   std::vector<std::string> effects = cover_accounts(link::LinkAccounts::read(link.name, &defaults), waiver);
-  if (waiver.covers_source)
+  if (waiver.covers_source) {
     effects.push_back(fmt::format(
-        "until the source of link {} is back, hours get _SUCCESS without its records, and consumer group "
-        "offsets are copied without its offsets",
-        link.name));
-  if (link.failed() > 0)
-    effects.push_back("once the source answers, its failed partitions hold hours back again");
+        "until the source of link {} is back, hours get _SUCCESS without its records", link.name));
+  } else if (link.state != "running") {
+    effects.push_back(
+        fmt::format("the source answers, so hours still wait for what the link cannot copy; see 'tributary "
+                    "link describe {}'",
+                    link.name));
+  }
   effects.push_back("'platform verify' no longer reports topics that the source has deleted until now");
   TRIBUTARY_ASSIGN(const bool changed,
                    change_records(session, link.name,

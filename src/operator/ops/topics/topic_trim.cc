@@ -24,8 +24,10 @@ Result<std::vector<PlannedTrim>> plan(Session& session, const Metadata& topics, 
       session.report.failure(what, wire::ErrorCode::kOffsetOutOfRange,
                              fmt::format("the partition ends at {}", entry.span.end));
     } else {
-      trims.push_back(
-          {id, entry.span.start, resolve(bound, entry.span), topics.find(id.first)->find(id.second)->leader});
+      const Offset offset = resolve(bound, entry.span);
+      const bool is_before_all = bound.kind == OffsetBound::Kind::kTimestamp && offset == entry.span.start;
+      trims.push_back({id, entry.span.start, offset, topics.find(id.first)->find(id.second)->leader,
+                       is_before_all ? 0 : offset});
     }
   }
   return trims;
@@ -41,7 +43,7 @@ wire::DeleteRecordsRequest request_for(const std::vector<PlannedTrim>& trims, in
     }
     auto& partition = request.topics.back().partitions.emplace_back();
     partition.partition_index = trim.id.second;
-    partition.offset = trim.offset;
+    partition.offset = trim.asked;
   }
   return request;
 }
@@ -106,7 +108,7 @@ void note_trimmed_records(Session& session, const std::vector<PlannedTrim>& trim
         fmt::format("topic {}: {} would be deleted", topic,
                     records == 0 ? "no record" : "up to " + number_of(records, "record")));
   note_unread_records(session, doomed);
-  if (std::ranges::any_of(trims, [](const PlannedTrim& trim) { return trim.offset > 0; }))
+  if (std::ranges::any_of(trims, [](const PlannedTrim& trim) { return trim.asked > 0; }))
     session.report.footnote(
         "mirrors in other clusters would delete all earlier records too, even with a longer retention of "
         "their own");

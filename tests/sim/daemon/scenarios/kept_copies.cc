@@ -58,6 +58,9 @@ void region_frees_its_disks(Site& site) {
   THROUGHOUT(5 * kSecond, platform.centre.partition("eu.orders").start == 0);
   EXPECT(platform.setting("retention.bytes") == "-1");
   EXPECT(says(platform.eu.attempt("topic trim-prefix orders -o end --dry-run"), 0, {"mirrors"}));
+  platform.eu.tool("topic trim-prefix orders -o @-20d --no-confirm");
+  platform.eu.produce("orders", Range{100, 110});
+  platform.centre.expect_records("eu.orders", Range{0, 110});
 }
 
 void size_limit_of_the_region(Site& site) {

@@ -74,7 +74,7 @@ void topics_come_and_go_while_the_link_is_away(Site& site) {
   EXPECT(says(platform.run("verify"), 1,
               {"bids-0: missing offsets 2 to 11", "bids-short-0: missing offsets 0 to 9",
                "bids-trimmed-0: missing offsets 0 to 3"}));
-  EXPECT(has(platform.link_state().at("reason").get<std::string>(), "was deleted"));
+  EXPECT(has(platform.link_state().at("reason").get<std::string>(), "link waive eu"));
   EXPECT(says(platform.centre.attempt("link waive eu"), 0, {"bids may lack records of bids"}));
   EXPECT(says(platform.run("verify", "--deep"), 0));
   EVENTUALLY(platform.link_state().at("notes").empty());
@@ -220,6 +220,139 @@ void group_has_read_only_one_region(Site& site) {
   EVENTUALLY(unread().empty());
 }
 
+void waiver_skips_no_unread_record(Site& site) {
+  Owing platform(site, {"eu", "us"});
+  platform.link().update({{"groups", "billing"}, {"group_sync_ms", 500}});
+  platform.begin();
+  platform.at("us").produce("bids", Range{0, 5});
+  platform.arrive(5);
+  platform.eu.produce("bids", Range{5, 10});
+  platform.arrive(10);
+  platform.at("us").tool("group seek billing --to-offset 2 -t bids:0");
+  platform.eu.tool("group seek billing --to end -t bids");
+  const auto next = [&] {
+    const Offset at = platform.centre.committed("billing", "bids");
+    return at < 0 ? "none" : platform.centre.tool("consume bids -p 0 -o {}:end -n 1 -f %v", at);
+  };
+  EVENTUALLY(next() == "2");
+  site.kill(Platform::nodes("us"));
+  EVENTUALLY(platform.link_state("us").at("state") == "unreachable");
+  platform.centre.tool("link waive us");
+  THROUGHOUT(3 * kSecond, next() == "2");
+  platform.deploy("central");
+  THROUGHOUT(3 * kSecond, next() == "2");
+}
+
+void waiver_does_not_cover_a_source_that_answers(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  platform.centre.tool("topic alter-config bids --set max.message.bytes=2000");
+  platform.eu.produce("bids", {std::string(5000, 'x')});
+  EVENTUALLY(platform.link_state().at("failed") == 1);
+  EXPECT(says(platform.centre.attempt("link waive eu"), 0, {"hours still wait"}));
+  THROUGHOUT(2 * kSecond, platform.link_state().at("is_waived") == false);
+}
+
+void gathered_source_fails_back(Site& site) {
+  Owing platform(site);
+  platform.link()["flows"][0]["topics"] = "bids|orders";
+  platform.begin();
+  platform.centre.tool("link failover eu");
+  EVENTUALLY(platform.centre.feed("own\n").attempt("produce eu.orders"));
+  platform.eu.tool("link create central --source {} --topic eu.orders --into orders", site.address(4));
+  EVENTUALLY(platform.eu.attempt("link failback central"));
+  EVENTUALLY(has(platform.centre.tool("link list"), "its source orders is in a failback"));
+  EXPECT(platform.link_state().at("state") == "degraded");
+  EVENTUALLY(platform.eu.attempt("link promote central --topic orders"));
+  platform.arrive(1);
+  EVENTUALLY(platform.link_state().at("state") == "running");
+}
+
+void promotion_shows_without_the_source(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  site.kill(Platform::nodes("eu"));
+  platform.deploy("central");
+  platform.centre.tool("link failover eu");
+  EVENTUALLY(has(platform.centre.tool("link describe eu"), "promoted"));
+  EXPECT(platform.link_state().at("lag").is_null());
+}
+
+void mirror_becomes_a_gathered_topic(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.centre.expect_records("eu.orders", Range{0, 10});
+  platform.link()["flows"][1]["mode"] = "gather";
+  platform.run("apply");
+  platform.centre.tool("link failover eu --topic eu.orders");
+  platform.eu.produce("orders", Range{10, 20});
+  platform.centre.expect_records("eu.orders", Range{0, 20});
+  EXPECT(says(platform.run("verify", "--deep"), 0));
+}
+
+void flow_began_at_the_end_by_mistake(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.link()["flows"][0].update({{"topics", "bids|orders"}, {"start", "latest"}});
+  EXPECT(says(platform.run("apply"), 0));
+  os::sleep(7 * kSecond);
+  EXPECT(says(platform.run("verify"), 0));
+  platform.link()["flows"][0].erase("start");
+  EXPECT(says(platform.run("apply"), 0));
+  EXPECT(says(platform.run("verify"), 1, {"orders-0: missing offsets 0 to 9"}));
+  platform.centre.tool("link rewind eu --flow wins --to-offset earliest");
+  platform.arrive(10);
+  EVENTUALLY(platform.run("verify", "--deep"));
+}
+
+void reading_the_archive_hides_no_earlier_loss(Site& site) {
+  Owing platform(site);
+  platform.link()["flows"][0]["topics"] = "bids.*";
+  platform.use_archive();
+  platform.begin();
+  platform.set_link("pause");
+  platform.eu.tool("topic create bids-late -p 1");
+  platform.eu.produce("bids-late", Range{0, 10});
+  platform.eu.tool("topic trim-prefix bids-late -o 4 --no-confirm");
+  platform.set_link("resume");
+  platform.arrive(6);
+  EXPECT(has(platform.centre.tool("link list"), "had deleted records when the link first saw it"));
+  platform.link()["flows"][0]["archive"] = true;
+  EXPECT(says(platform.run("apply"), 0));
+  EXPECT(says(platform.run("verify"), 1, {"bids-late-0: missing offsets 0 to 3"}));
+}
+
+void source_of_a_mirror_is_deleted_early(Site& site) {
+  Owing platform(site);
+  platform.use_archive();
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.centre.expect_records("eu.orders", Range{0, 10});
+  platform.set_link("pause");
+  platform.eu.produce("orders", Range{10, 12});
+  platform.eu.tool("topic delete orders");
+  platform.set_link("resume");
+  EXPECT(says(platform.run("verify"), 1, {"orders-0: missing offsets 10 to 11"}));
+}
+
+void files_of_a_gathered_topic_are_lost(Site& site) {
+  Owing platform(site);
+  platform.use_archive("bids");
+  platform.begin();
+  for (int round = 0; round < 3; ++round) {
+    platform.eu.feed(fmt::format("{} <value-{}>\n", hour(3), round))
+        .tool(R"(produce bids -p 0 -f '%d %v\n')");
+    EVENTUALLY(std::ssize(hourly_rows()) == round + 1);
+    platform.eu.produce("bids", {"loss"});
+    os::sleep(8 * kSecond);  // for a position without records
+  }
+  lose(keys_with({".avro"}));
+  platform.centre.tool("archive rewrite-hourly");
+  EXPECT(hourly_rows().size() == 3);
+}
+
 void failback_names_groups_that_stay_behind(Site& site) {
   Owing platform(site);
   platform.begin();
@@ -267,16 +400,29 @@ void verify_waits_once_for_the_store(Site& site) {
   EXPECT(says(done, 1, {"orders-14: unchecked", "topics that the source has deleted"}));
 }
 
-const Subject kSubject("owed-copies",
-                       {SCENARIO(first_records_of_an_empty_mirror_expire),
-                        SCENARIO(older_records_than_the_flow_are_not_owed),
-                        SCENARIO(topics_come_and_go_while_the_link_is_away),
-                        SCENARIO(copied_topic_is_replaced), SCENARIO(copied_and_archived_topic_is_replaced),
-                        SCENARIO(right_is_revoked), SCENARIO(second_flow_into_one_topic),
-                        SCENARIO(idle_link_writes_no_metadata), SCENARIO(hour_waits_for_a_region),
-                        SCENARIO(dead_region_is_waived), SCENARIO(group_has_read_only_one_region),
-                        SCENARIO(failback_names_groups_that_stay_behind),
-                        SCENARIO(files_of_a_late_hour_are_lost), SCENARIO(verify_waits_once_for_the_store)});
+const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror_expire),
+                                       SCENARIO(older_records_than_the_flow_are_not_owed),
+                                       SCENARIO(topics_come_and_go_while_the_link_is_away),
+                                       SCENARIO(copied_topic_is_replaced),
+                                       SCENARIO(copied_and_archived_topic_is_replaced),
+                                       SCENARIO(right_is_revoked),
+                                       SCENARIO(second_flow_into_one_topic),
+                                       SCENARIO(idle_link_writes_no_metadata),
+                                       SCENARIO(hour_waits_for_a_region),
+                                       SCENARIO(dead_region_is_waived),
+                                       SCENARIO(group_has_read_only_one_region),
+                                       SCENARIO(waiver_skips_no_unread_record),
+                                       SCENARIO(waiver_does_not_cover_a_source_that_answers),
+                                       SCENARIO(gathered_source_fails_back),
+                                       SCENARIO(promotion_shows_without_the_source),
+                                       SCENARIO(mirror_becomes_a_gathered_topic),
+                                       SCENARIO(flow_began_at_the_end_by_mistake),
+                                       SCENARIO(reading_the_archive_hides_no_earlier_loss),
+                                       SCENARIO(source_of_a_mirror_is_deleted_early),
+                                       SCENARIO(files_of_a_gathered_topic_are_lost),
+                                       SCENARIO(failback_names_groups_that_stay_behind),
+                                       SCENARIO(files_of_a_late_hour_are_lost),
+                                       SCENARIO(verify_waits_once_for_the_store)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::owed_copies

@@ -63,7 +63,6 @@ int Model::acknowledge(size_t source, int partition, Offset offset, std::string 
   const Source& from = sources[source];
   for (const bool mirrors : {false, true})
     record.copies[mirrors].is_promised = from.is_known[mirrors] || from.is_announced[mirrors];
-  record.is_read = waived.contains(from.region);
   judge_by_flows(record);
   return static_cast<int>(records.size()) - 1;
 }
@@ -116,7 +115,6 @@ void Model::waive(const std::string& region) {
     if (sources[i].region != region) continue;
     for (const bool mirrors : {false, true}) release(i, mirrors);
   }
-  for (Record& record : records) record.is_read |= sources[record.source].region == region;
 }
 
 Due Model::due(const Record& record, bool mirrors) const {
