@@ -53,7 +53,7 @@ ROWS = """\
 `acl check`, `show` | array of {Verdict}
 `link list` | array of {LinkRow}
 `link describe` | {Link}
-`link create`, `alter`, `pause`, `resume`, `delete` | array of {NamedOutcome}
+`link create`, `alter`, `pause`, `resume`, `waive`, `delete` | array of {NamedOutcome}
 `link promote`, `failover`, `pause` and `resume` with `--topic` | array of {MirrorState}
 `link failback` | array of {Cut}; `cut_records` is `null` except in a dry run
 `link rewind` | array of {Rewind}
@@ -62,6 +62,7 @@ ROWS = """\
 `archive check` | array of `broker store fault`, `abilities` (`ability fault`)
 `archive verify` | `cluster_id deep settings_fault`, `topics` (`topic topic_id objects bytes waiting status`, `findings` (`kind partition \
 start_offset end_offset message`))
+`archive rewrite-hourly` | array of `topic partition key`
 `archive list` | array of names
 `archive resume` | `was_held`
 `archive settings` | array of items with `type`: `config` (`name value`), `user` (`name mechanism iterations`), `quota` (`entity name \
