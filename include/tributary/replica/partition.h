@@ -159,6 +159,8 @@ class Partition {
 
   // DeleteRecords; -1 means the high watermark, and OFFSET_OUT_OF_RANGE an offset above it.
   wire::ErrorCode delete_records_before(Offset offset);
+  // For a mirror: deletes the records below `offset` that the log has, each as soon as it is committed.
+  void delete_once_committed(Offset offset);
   // A client has deleted the records below this offset. Replicas learn it from their leader, and store it
   // with their logs. Mirrors with a retention of their own follow this, and not the start of the log.
   Offset deleted_until() const {

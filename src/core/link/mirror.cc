@@ -334,15 +334,16 @@ FetchAction MirrorPartition::append(const Answer& answer) {
   return {};
 }
 
-// Deletes records that the source has deleted, but only those below this partition's high watermark.
+// Deletes records that the source has deleted. An idle source does not repeat that, and a batch that was just
+// appended can begin with such records.
 void MirrorPartition::follow_deletions(const Answer& answer) {
   const auto here = [this](Offset start) {
-    return std::min(shifts().behind(start), partition_.high_watermark());
+    return std::min(shifts().behind(start), partition_.log().end_offset());
   };
   const Offset deleted = here(replica::deleted_until(answer));
   partition_.note_deleted(deleted);
   const Offset wanted = terms_.has_own_retention ? deleted : here(answer.log_start_offset);
-  if (wanted > partition_.log().start_offset()) (void)partition_.delete_records_before(wanted);
+  if (wanted > partition_.log().start_offset()) partition_.delete_once_committed(wanted);
 }
 
 Status abort_open_transactions(replica::Partition& partition, TimestampMs now) {

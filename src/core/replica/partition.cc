@@ -162,6 +162,7 @@ void Partition::advance_high_watermark() {
 }
 
 void Partition::publish_high_watermark(Offset high_watermark, uint64_t bytes) {
+  const bool may_delete_more = asked_start_ > high_watermark_ && high_watermark > high_watermark_;
   if (high_watermark > high_watermark_) {
     high_watermark_ = high_watermark;
     visible_bytes_ = std::max(visible_bytes_, bytes);
@@ -169,6 +170,7 @@ void Partition::publish_high_watermark(Offset high_watermark, uint64_t bytes) {
   // Fetches first: a producer that has its answer may ask for the records at once, on another thread.
   if (shown_ != bounds()) notify_progress();
   answer_committed();
+  if (may_delete_more) delete_what_waits();
 }
 
 void Partition::answer_committed() {
@@ -248,6 +250,11 @@ ErrorCode Partition::delete_records_before(Offset offset) {
   const bool deleted = advance_log_start();
   check_invariants();
   return deleted ? ErrorCode::kNone : ErrorCode::kKafkaStorageError;
+}
+
+void Partition::delete_once_committed(Offset offset) {
+  asked_start_ = std::max(asked_start_, std::min(offset, log_->end_offset()));
+  delete_what_waits();
 }
 
 // DeleteRecords must work on a full disk. So an offset that cannot be stored now is stored when the log start

@@ -185,6 +185,20 @@ void erasure_outlasts_a_restart(Site& site) {
   platform.centre.expect_records("eu.orders", Range{50, 100});
 }
 
+void erasure_ends_inside_an_uncopied_batch(Site& site) {
+  Month platform(site);
+  platform.mirror_flow()["lost"] = "gap";
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.centre.expect_records("eu.orders", Range{0, 10});
+  platform.centre.tool("link pause eu");
+  os::sleep(kSecond);
+  platform.eu.produce("orders", Range{10, 20});
+  platform.eu.tool("topic trim-prefix orders -o 15 --no-confirm");
+  platform.centre.tool("link resume eu");
+  platform.centre.expect_records("eu.orders", Range{15, 20});
+}
+
 void tombstones_pass_a_filter(Site& site) {
   Month platform(site);
   platform.cluster("eu")["topics"]["profiles"] = {{"partitions", 1}, {"config", kCompacted}};
@@ -240,7 +254,7 @@ const Subject kSubject("kept-copies",
                         SCENARIO(retention_of_an_operator_stays), SCENARIO(shorter_retention_is_announced),
                         SCENARIO(source_becomes_compacted), SCENARIO(deleted_mirror_waits_for_its_restore),
                         SCENARIO(compacted_mirror_keeps_the_last_copy), SCENARIO(erasure_outlasts_a_restart),
-                        SCENARIO(tombstones_pass_a_filter),
+                        SCENARIO(erasure_ends_inside_an_uncopied_batch), SCENARIO(tombstones_pass_a_filter),
                         SCENARIO(compacted_topic_is_left_out_of_the_archive)});
 
 }  // namespace
