@@ -12,12 +12,6 @@ using nlohmann::json;
 constexpr int32_t kMostAccountedPartitions = 1'000'000;
 constexpr size_t kMostGapSpans = 500;  // so many fit into a setting
 
-Result<json> object_in(std::string_view text) {
-  json object = read_json(text);
-  if (!object.is_object()) return fail(Errc::kInvalidArgument, "expected a JSON object");
-  return object;
-}
-
 Result<Generation> read_generation(const json& object) {
   if (!object.is_object()) return wrong("generations", "expected a list of objects");
   Fields fields(object, "generations");

@@ -18,6 +18,12 @@ inline tl::unexpected<Error> wrong(std::string_view where, std::string_view what
   return fail(Errc::kInvalidArgument, fmt::format("{}: {}", where, what));
 }
 
+inline Result<nlohmann::json> object_in(std::string_view text) {
+  nlohmann::json object = read_json(text);
+  if (!object.is_object()) return fail(Errc::kInvalidArgument, "expected a JSON object");
+  return object;
+}
+
 // The names of an enumeration's values in the text.
 template <typename Enum>
 struct Choice {

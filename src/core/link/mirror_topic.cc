@@ -120,8 +120,7 @@ Offset common_end(const MirrorTopic& mirror, int32_t partition) {
 }
 
 Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
-  const json object = read_json(text);
-  if (!object.is_object()) return fail(Errc::kInvalidArgument, "expected a JSON object");
+  TRIBUTARY_ASSIGN(const json object, object_in(text));
   Fields fields(object, "");
   MirrorTopic mirror;
   TRIBUTARY_TRY(fields.read("link", mirror.link));
