@@ -152,8 +152,7 @@ void Planner::miss_source(const AccountName& name, Account& account) {
   if (!last.is_hidden || stored_.waiver.covers(last.gone_ms)) return;
   const std::string why = fmt::format(
       "the source no longer shows its topic {} to the link's user; grant READ on it there, take it out of "
-      "the "
-      "flow, or run 'tributary link waive {}'",
+      "the flow, or run 'tributary link waive {}'",
       name.topic, link_.name);
   refuse(name.into, why);
   wait_for(name.into, why);

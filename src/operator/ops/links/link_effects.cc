@@ -99,8 +99,7 @@ void note_uncopied_groups(Session& session, const LinkStatus& link, const std::v
   } else if (!groups->empty()) {
     session.report.footnote(fmt::format(
         "link {} does not copy the offsets of the consumer group{} {}, so what was read at the source is "
-        "read "
-        "again here; add {} to the link's groups before the promotion",
+        "read again here; add {} to the link's groups before the promotion",
         link.name, groups->size() == 1 ? "" : "s", in_words(*groups), groups->size() == 1 ? "it" : "them"));
   } else if (definition->groups.empty()) {
     session.report.footnote(

@@ -45,7 +45,7 @@ Result<LinkChanges> link_waive(Session& session, const LinkNameOptions& options)
                     "link describe {}'",
                     link.name));
   }
-  effects.push_back("'platform verify' no longer reports topics that the source has deleted until now");
+  effects.push_back("'platform verify' no longer reports topics that the source has deleted so far");
   TRIBUTARY_ASSIGN(const bool changed,
                    change_records(session, link.name,
                                   {{ConfigOperation::kSet, link::waiver_key(link.name), to_json(waiver)}},
