@@ -30,6 +30,7 @@ std::vector<uint8_t> encode_archive_notes(const ArchiveNotes& notes) {
   add(static_cast<int32_t>(notes.in_doubt.size()));
   for (const Offset first : notes.in_doubt) add(first);
   add(notes.unended);
+  if (notes.last_commit_ms != 0) add(notes.last_commit_ms);
   return bytes;
 }
 
@@ -50,6 +51,7 @@ std::optional<ArchiveNotes> decode_archive_notes(ByteView bytes) {
     for (Offset& first : notes.in_doubt) first = in.read_int64();
     notes.unended = in.read_int64();
   }
+  if (in.ok() && in.remaining() >= sizeof(TimestampMs)) notes.last_commit_ms = in.read_int64();
   return in.ok() ? std::optional(std::move(notes)) : std::nullopt;
 }
 

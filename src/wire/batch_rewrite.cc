@@ -69,7 +69,8 @@ void write_empty_batch(const BatchView& batch, std::vector<uint8_t>& out) {
   seal(out, start);
 }
 
-void write_gap(Offset first, Offset last, LeaderEpoch epoch, std::vector<uint8_t>& out) {
+void write_gap(Offset first, Offset last, LeaderEpoch epoch, std::vector<uint8_t>& out,
+               TimestampMs base_timestamp) {
   const size_t start = out.size();
   out.resize(start + kBatchHeaderSize, 0xff);  // times and producer: none
   uint8_t* at = out.data() + start;
@@ -78,6 +79,7 @@ void write_gap(Offset first, Offset last, LeaderEpoch epoch, std::vector<uint8_t
   at[kMagicAt] = kMagicV2;
   store_be(at + kAttributesAt, int16_t{0});
   store_be(at + kLastOffsetDeltaAt, static_cast<int32_t>(last - first));
+  store_be(at + kBaseTimestampAt, base_timestamp);
   store_be(at + kCountAt, int32_t{0});
   seal(out, start);
 }

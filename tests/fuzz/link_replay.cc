@@ -1,9 +1,11 @@
 // Any text is a link or is refused, and a link comes back from its own text. Whatever the headers of a record
-// say, a replay gives it a partition that exists. Mirror records, layouts and accounts come back, too.
+// say, a replay gives it a partition that exists. Mirror records, layouts, accounts and the orders of a
+// recovery come back, too.
 #include "tributary/base/assert.h"
 #include "tributary/link/account.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/link/placement.h"
+#include "tributary/link/recovery_order.h"
 
 namespace {
 
@@ -40,6 +42,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       TRIBUTARY_ASSERT(one.end(1) >= 0);
   }
   check_accounts(as_text(bytes));
+  if (const auto order = link::parse_recovery_order(as_text(bytes)))
+    TRIBUTARY_ASSERT(link::parse_recovery_order(link::to_json(*order)).value() == *order);
   const link::GatherLayout layout = link::parse_layout(as_text(bytes));
   TRIBUTARY_ASSERT(link::parse_layout(link::to_json(layout)) == layout);
   TRIBUTARY_ASSERT(!layout.reader_of(5) || layout.reader_of(5) < layout.partitions());

@@ -69,6 +69,7 @@ start_offset end_offset message`))
 value`), `acl` ({Rule})
 `restore` | array of {RestoredTopic}; with `--wait` also `records records_exact transactions_in_doubt`
 `group restore` | array of `group topic partition offset error`
+`platform leftovers` | one object per line, as of `consume`
 `platform recover` | `cluster_id`, `topics` as of `restore`, `partitions` (`topic partition end_offset archived_until`, `later_copies` \
 (`cluster topic end_offset`)), `deleted_topics unarchived_topics`
 `cluster info` | {Cluster}

@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "tributary/archive/timeline.h"
+#include "tributary/archive/heritage.h"
 
 namespace tributary::archive {
 
@@ -17,7 +17,7 @@ class OldLog {
     Epochs epochs = {};
   };
   // `stored` is the listing from offset 0 on.
-  OldLog(const SegmentListing& stored, const LocalLog& log);
+  OldLog(const SegmentListing& stored, const LocalLog& log, const Heritage& heritage = {});
 
   const Timeline& timeline() const { return timeline_; }  // without what DeleteRecords has hidden
   Offset end() const { return end_; }                     // the start of the log

@@ -3,8 +3,8 @@
 //   CLUSTER/progress-BROKER.json
 //
 // A new leader whose log ends where the record says need not list the partition's objects. Readers learn from
-// it that the last objects of a partition are missing. The object may be missing or old, or come from a
-// broker that leads nothing any more.
+// it that the last objects of a partition are missing, and a recovery learns what the logs had. The object
+// may be missing or old, or come from a broker that leads nothing any more.
 #pragma once
 #include <map>
 #include <span>
@@ -27,8 +27,18 @@ struct Progress {
     bool has_start_mark = false;    // the store has an Absence from offset 0 on
     bool operator==(const Partition&) const = default;
   };
+  struct Log {
+    Offset start = 0;
+    TimestampMs complete = 0;  // the archive has all records that were appended before; kIdle: written_ms
+    bool operator==(const Log&) const = default;
+  };
+  static constexpr TimestampMs kIdle = -1;
+
   std::map<Key, Partition> partitions;
   std::map<Uuid, uint32_t> manifests;  // the checksum of each topic's newest one
+  std::map<Key, Log> logs = {};        // of all partitions that are archived; earlier versions record none
+  TimestampMs written_ms = 0;
+  bool has_transactions = false;  // then the object is written in each interval, also if nothing has changed
   bool operator==(const Progress&) const = default;
 };
 
@@ -40,6 +50,16 @@ Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id
 // Returns what the newest leader of each partition has recorded, of all brokers that the cluster ever had.
 using RecordedEnds = std::map<Progress::Key, Progress::Partition>;
 Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& cluster_id);
+
+// What all brokers together have recorded of the logs. No `complete` is kIdle.
+struct RecordedLogs {
+  std::map<Progress::Key, Progress::Log> logs;
+  TimestampMs written_ms = 0;  // the last time
+  bool has_transactions = false;
+
+  Offset start_of(const PartitionAddress& address) const;
+};
+Result<RecordedLogs> read_recorded_logs(ObjectStore& store, const std::string& cluster_id);
 
 // The next two take the progress of the brokers of all replicas.
 

@@ -17,8 +17,9 @@ namespace tributary::archive {
 class RestoreReader {
  public:
   // The store must outlive this object.
-  RestoreReader(ObjectStore& store, const PartitionAddress& address, TimeSpan span)
-      : store_(store), prefix_(address.prefix()), span_(store, address, span) {}
+  RestoreReader(ObjectStore& store, const PartitionAddress& address, TimeSpan span,
+                std::optional<Retained> retained = {})
+      : store_(store), prefix_(address.prefix()), span_(store, address, span, std::move(retained)) {}
 
   SpanReader& span() { return span_; }
 
@@ -60,9 +61,11 @@ class CommittedRecords {
   // Takes the next batches. The first one may begin with deleted records, which are below `begin`.
   void add(ByteView batches, Offset begin);
   int64_t count() const { return count_; }
+  TimestampMs last_commit_ms() const { return last_commit_ms_; }  // 0: no transaction was committed
 
  private:
   int64_t count_ = 0;
+  TimestampMs last_commit_ms_ = 0;
   std::map<ProducerId, int64_t> open_;  // the records of each open transaction
 };
 

@@ -7,6 +7,7 @@
 // numbers are padded, so a store lists the objects in the order of their first offsets, and the marks last.
 #pragma once
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -41,11 +42,17 @@ struct SegmentObject {
   // Not in the name, but known from a listing.
   uint64_t size = 0;
   bool has_txn_index = false;
+  std::shared_ptr<const std::string> folder = {};  // if it is inherited: the prefix of its own partition
   bool operator==(const SegmentObject&) const = default;
 
   std::string name() const;  // without the partition's prefix
   std::string txn_index_name() const;
   std::string snapshot_name() const;
+  // `prefix` is that of the partition which is read.
+  std::string key(const std::string& prefix) const { return (folder ? *folder : prefix) + name(); }
+  std::string txn_index_key(const std::string& prefix) const {
+    return (folder ? *folder : prefix) + txn_index_name();
+  }
   static std::optional<SegmentObject> parse(std::string_view name);
   static std::optional<SegmentObject> of(std::string_view name);  // also takes those of the objects beside it
 };

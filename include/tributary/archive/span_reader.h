@@ -1,10 +1,12 @@
 // Reads the records of a partition from the store, in order: all that are not deleted, or those of a span of
 // time. Calls block; one thread at a time.
 #pragma once
+#include <functional>
 #include <vector>
 
 #include "tributary/archive/progress.h"
 #include "tributary/archive/timeline.h"
+#include "tributary/wire/record_batch.h"
 
 namespace tributary::archive {
 
@@ -14,11 +16,19 @@ struct TimeSpan {
   bool operator==(const TimeSpan&) const = default;
 };
 
+// What a log had when its cluster was lost.
+struct Retained {
+  Offset log_start = 0;
+  // If it is set, the span also has the last batch for which it returns true.
+  std::function<bool(const wire::BatchView&)> is_needed = {};
+};
+
 class SpanReader {
  public:
-  // The store must outlive this object.
-  SpanReader(ObjectStore& store, PartitionAddress address, TimeSpan span)
-      : store_(store), address_(std::move(address)), span_(span) {}
+  // The store must outlive this object. Without `retained`, the span can have inherited records (heritage.h).
+  SpanReader(ObjectStore& store, PartitionAddress address, TimeSpan span,
+             std::optional<Retained> retained = {})
+      : store_(store), address_(std::move(address)), span_(span), retained_(std::move(retained)) {}
 
   // Lists the partition and finds the offsets of the span. `recorded` shows whether the last objects are
   // missing. It must have been read before this call, because the archive may still grow.
@@ -48,12 +58,14 @@ class SpanReader {
  private:
   Status find_begin();
   Status find_end();
+  Status keep_retained();
   bool may_be_in_span(const OffsetRange& gap) const;
   Result<std::vector<uint8_t>> get(const Piece& piece, Offset from, Offset until);
 
   ObjectStore& store_;
   const PartitionAddress address_;
   const TimeSpan span_;
+  const std::optional<Retained> retained_;
   std::optional<Offset> compacted_from_;
   bool is_located_ = false, has_open_end_ = false;
   Timeline timeline_;

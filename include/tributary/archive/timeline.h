@@ -35,6 +35,9 @@ class Timeline {
   // Records before `offset` do not count any more.
   void drop_before(Offset offset);
 
+  // Puts the records of another partition in front, as far as they are below `until`. `folder` is its prefix.
+  void inherit(const Timeline& earlier, const std::shared_ptr<const std::string>& folder, Offset until);
+
   bool empty() const { return pieces_.empty(); }
   Offset start() const { return pieces_.empty() ? 0 : pieces_.front().from; }
   Offset end() const { return pieces_.empty() ? 0 : pieces_.back().until; }

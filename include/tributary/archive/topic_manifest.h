@@ -21,9 +21,12 @@ struct TopicManifest {
   // What links need to go on with a restored topic, as JSON: its record if it is a copy of another topic
   // (link/mirror_topic.h), and its layout if it is gathered (link/gather_layout.h). Empty: it has none.
   std::string record = {}, layout = {};
+  int32_t replicas = 0;  // 0: not known
 
   // Such a topic is uploaded even while its cluster is held, because the disks may be too small for it.
   bool is_tiered_restore() const;
+  // Returns the offset below which the partition has the same records as in `restored_from`.
+  Offset restored_until(int32_t partition) const;
   bool operator==(const TopicManifest&) const = default;
 };
 std::string to_json(const TopicManifest& manifest);

@@ -8,6 +8,8 @@
 #include <string>
 
 #include "tributary/control/image.h"
+#include "tributary/security/quota_table.h"
+#include "tributary/security/rule.h"
 
 namespace tributary::declared {
 
@@ -15,6 +17,11 @@ using Marks = std::set<std::string>;
 
 std::string mark_of(std::string_view identity);
 std::string mark_of_topic(std::string_view name);
+std::string mark_of_user(std::string_view name, std::string_view mechanism);
+std::string mark_of_rule(const security::Rule& rule);
+std::string mark_of_quota(const security::QuotaEntity& entity, std::string_view key);
+// The user has another password than the declared one.
+std::string mark_of_own_password(std::string_view name);
 
 // Returns those of all brokers.
 Marks read_marks(const control::ConfigMap& broker_defaults);

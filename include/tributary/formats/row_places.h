@@ -17,8 +17,9 @@ struct RowPlace {
 };
 using VisitRow = std::function<void(const RowPlace&)>;
 
-// Visits the rows in their order. Fails with kCorruption for any other file, and with kTooLarge if a block or
-// a column needs more than `memory_limit` bytes. Some rows may have been visited then.
+// Visits the rows in their order. Fails with kUnsupported for the Parquet of other programs, with kCorruption
+// for any other file, and with kTooLarge if a block or a column needs more than `memory_limit` bytes. Some
+// rows may have been visited then.
 Status read_row_places(ByteView file, size_t memory_limit, const VisitRow& visit);
 
 }  // namespace tributary::formats

@@ -1,5 +1,5 @@
 // The records that clients have written to a held cluster's topic are set aside in another topic, while the
-// restored one takes its place. As long as that other topic exists, clients must wait with further records.
+// restored one takes its place (recovery_order.h).
 #pragma once
 #include <fmt/format.h>
 
@@ -12,11 +12,14 @@
 
 namespace tributary::link {
 
+inline constexpr std::string_view kAsidePrefix = "__tributary_aside_";
+static_assert(kAsidePrefix.starts_with(kSideTopicPrefix));
+
 inline std::string aside_of(std::string_view topic) {
-  constexpr size_t kWhole = 220;  // leaves room for the prefix and a checksum
-  std::string name(kSideTopicPrefix);
-  name.append("aside_").append(topic.substr(0, kWhole));
-  if (topic.size() > kWhole) name.append(std::to_string(crc32c(as_bytes(topic))));
+  constexpr size_t kLongestPart = 220;  // leaves room for the prefix and a checksum
+  std::string name(kAsidePrefix);
+  name.append(topic.substr(0, kLongestPart));
+  if (topic.size() > kLongestPart) name.append(std::to_string(crc32c(as_bytes(topic))));
   return name;
 }
 

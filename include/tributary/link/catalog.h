@@ -59,6 +59,8 @@ struct SourceCatalog {
   std::optional<std::string> hold = {};
   std::map<std::string, Absence> absent =
       {};  // topics that it does not list, if it was asked for them by name
+  // Its incarnation, if it knows holds. Empty: it has never seen an archive.
+  std::string incarnation = {};
   bool operator==(const SourceCatalog&) const = default;
 };
 using CatalogPtr = std::shared_ptr<const SourceCatalog>;

@@ -94,6 +94,7 @@ class GatherSource final : public SourceTarget {
   Offset next() const override { return next_; }
   // Returns the source, or that of its ancestors, as which the first record from `offset` on was gathered.
   SourceKey gathered_as(Offset offset) const;
+  const Witnesses& witnesses() const { return witnesses_; }
   // Returns a position without records, from which this source could continue if the log had no other.
   SourcePosition stated() const;
   // The end of the source's records, or of what the flow takes of them. Some may wait behind an open
@@ -112,6 +113,7 @@ class GatherSource final : public SourceTarget {
   replica::FetchAction on_answer(const wire::FetchResponse::PartitionData& answer) override;
 
   replica::FetchAction on_source_offsets(Offset start, Offset end, Offset at_time) override;
+  void doubt_source() override;
   // After kDeadLetter, these are the batches for the flow's dead letter topic. The source continues only
   // after on_dead_letters_written(). If this leader fails before that, the batches may be written twice.
   const std::vector<std::vector<uint8_t>>& dead_letters() const { return dead_letters_; }
@@ -134,7 +136,11 @@ class GatherSource final : public SourceTarget {
   void lose_until(Offset until);
   replica::FetchAction skip_to(Offset start);
   replica::FetchAction skip_hole(const wire::ArchiveNotes& notes, const std::string& why);
-  replica::FetchAction go_back(const wire::FetchResponse::EpochEndOffset& diverged);
+  replica::FetchAction continue_at_fork(Offset fork, LeaderEpoch epoch);
+  replica::FetchAction hear_witness(const wire::FetchResponse::PartitionData& answer);
+  replica::FetchAction seek_witness(Offset start, Offset end);
+  replica::FetchAction trust_witness();
+  replica::FetchAction drop_witness(LeaderEpoch epoch_there);
   bool is_done() const { return flow_->end == done_until_ || (end_ >= 0 && next_ >= end_); }
   replica::FetchAction next_action();
   bool begins_within(ByteView batches) const;
@@ -169,6 +175,13 @@ class GatherSource final : public SourceTarget {
   Omissions omitted_;                   // up to next_
   Offset fetch_from_ = -1;              // below next_ if batches before it have to be seen
   bool has_seen_ = false;               // a batch since it last began or continued
+  Witnesses witnesses_;                 // below next_
+  // While they are compared with the source, the newest first.
+  struct Hearing {
+    size_t left = 0;               // that are not contradicted; the last one of these is compared
+    bool is_epoch_reused = false;  // the source has other records in the epoch of that one
+  };
+  std::optional<Hearing> hearing_;
   TruncationDetector truncation_;
   Offset source_end_ = -1;
   Offset stable_end_ = -1;

@@ -7,6 +7,9 @@
 // source's leader epoch, which reveals a truncation (KIP-320). So there is no other state that could be lost
 // or contradict the log, and sources only need the Fetch API of Apache Kafka 2.1.
 //
+// If the source has other records than were copied, the mirror fails, because applications may rely on equal
+// offsets. It then searches for the fork, where `tributary link resume` lets it go on (offset_shifts.h).
+//
 // If the source's cleaner has outrun the copy (replica/compaction_guard.h), the log is emptied. It is filled
 // again in a new leader epoch, so that followers, consumers and the archive all leave the old records behind.
 // But a log that has records which the source lacks is never emptied: the mirror fails instead.
@@ -82,6 +85,12 @@ class MirrorPartition final : public SourceTarget {
   // To be called after kStartAt.
   void started();
 
+  void doubt_source() override;
+  // To be called after kStop. Returns true if the mirror fetches again, to find its fork.
+  bool begin_search();
+  // The source's offset from which on it has other records; -1: there is none, or it is not found yet.
+  Offset fork() const { return search_ && search_->is_done() ? search_->high : -1; }
+
   // Called before offsets that the source has lost are skipped. It has the gap stored, and returns false
   // until that is done, so that no crash or change of leader can hide it.
   std::function<bool(const OffsetSpan& gap)> record_gap = [](const OffsetSpan&) { return true; };
@@ -91,7 +100,9 @@ class MirrorPartition final : public SourceTarget {
   void enter(MirrorState next);
   void check_invariants() const;
   replica::FetchAction fail(std::string why);
-  replica::FetchAction diverge(std::string why);
+  replica::FetchAction diverge(std::string why, Offset from);
+  replica::FetchAction search(const wire::FetchResponse::PartitionData& answer);
+  void narrow_search(bool is_same);
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
   std::optional<replica::FetchAction> lose(const OffsetSpan& gap, const std::string& why);
   replica::FetchAction skip_deleted(const OffsetSpan& gap);
@@ -115,7 +126,15 @@ class MirrorPartition final : public SourceTarget {
   replica::CompactionGuard guard_;
   MirrorState state_ = MirrorState::kInit;
   std::string reason_;
-  std::optional<std::vector<uint8_t>> own_batch_;
+  std::optional<std::vector<uint8_t>> own_batch_;  // at the source's offsets
+  // The logs have the same records below `low`, and other ones from `high` on. Forks are mostly near the end.
+  struct Search {
+    Offset low = 0, high = 0, step = 1;
+    bool is_done() const { return low >= high; }
+    Offset next() const { return std::max(high - step, low + (high - low) / 2); }
+  };
+  Offset diverged_at_ = -1;  // at the latest
+  std::optional<Search> search_;
   LeaderEpoch source_epoch_ = kNoLeaderEpoch;  // of the last record copied
   TruncationDetector truncation_;
   Offset skipped_until_ = 0;  // the end of the last hole in the source's archive

@@ -67,6 +67,8 @@ struct MirrorTopic {
   std::vector<Offset> ends = {};
   // If it is restored from the archive: only the records of this span of time.
   TimestampMs from_ms = 0, until_ms = INT64_MAX;
+  // If a recovery restores it: only what its retention kept at this time. 0: it is no recovery.
+  TimestampMs lost_ms = 0;
   // The id of the topic here: the record can outlive it, and another topic can take its name. Zero: not
   // known.
   Uuid own_id = {};
@@ -83,7 +85,8 @@ struct MirrorTopic {
   std::string resumes = {};
 
   bool is_restoring() const { return link == kArchiveLink && state != MirrorTopicState::kPromoted; }
-  // The next three are about the topic that has the record's name and this id now.
+  // The next four are about the topic that has the record's name and this id now.
+  bool restores(const Uuid& id) const { return own_id == id && (link == kArchiveLink || is_restored); }
   bool describes(const Uuid& id) const;
   std::string predecessor_of(const Uuid& id) const;  // also of a restored topic; empty: it has none
   Lineage lineage_of(std::string_view name, const Uuid& id, size_t partitions) const;

@@ -91,6 +91,7 @@ struct Plan {
     std::string name;
     int32_t partitions = 0;
     std::map<std::string, std::string> configs;
+    int16_t replicas = -1;  // the cluster's default
   };
   struct ConfigChange {
     std::string topic;
@@ -106,11 +107,12 @@ struct Plan {
   std::set<std::string> without_starts;  // the same for their log starts
   std::set<std::string> absent;          // source topics to ask for by name
   std::vector<NewTopic> topics;
+  std::vector<Uuid> deleted_topics;           // only a recovery deletes any
   std::map<std::string, int32_t> partitions;  // topics that need more partitions; the new total
   std::vector<ConfigChange> configs;
   bool wants_changes() const {
     return !(records.empty() && starts.empty() && notes.empty() && topics.empty() && partitions.empty() &&
-             configs.empty() && spent.empty());
+             configs.empty() && spent.empty() && deleted_topics.empty());
   }
 };
 

@@ -14,6 +14,7 @@
 #include "tributary/base/ids.h"
 #include "tributary/base/result.h"
 #include "tributary/base/uuid.h"
+#include "tributary/link/witness.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::link {
@@ -53,7 +54,7 @@ struct Omissions {
   Offset older_until = 0;
   Offset began = 0;                       // the first offset that the flow has read
   std::vector<OffsetSpan> missed = {};    // the source no longer had them
-  std::vector<OffsetSpan> repeated = {};  // a rewind has had them read again
+  std::vector<OffsetSpan> repeated = {};  // a rewind or a fork has had them read again
   bool operator==(const Omissions&) const = default;
 };
 
@@ -70,6 +71,7 @@ struct SourcePosition {
   TimestampMs done_until = 0;          // if the flow has come to this end, nothing more is read for it
   Omissions omitted = {};
   int64_t kept_before = -1;  // records of this source in earlier positions; -1: an earlier version wrote it
+  Witnesses witnesses = {};  // a position with records has them only if its epoch is new
   int64_t kept_count() const;
   bool operator==(const SourcePosition&) const = default;
 };

@@ -43,6 +43,7 @@ class PositionTable {
     TimestampMs done_until = 0;
     Omissions omitted = {};
     int64_t kept_count = 0;  // since the first position that counted them
+    Witnesses witnesses = {};
   };
 
   // The records that the position describes begin at `here`.

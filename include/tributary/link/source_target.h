@@ -18,6 +18,9 @@ class SourceTarget : public replica::FetchTarget {
   // that was asked for; -1: there is none.
   virtual replica::FetchAction on_source_offsets(Offset start, Offset end, Offset at_time) = 0;
 
+  // The connection has failed, so the source may come back with other records. begin() is due afterwards.
+  virtual void doubt_source() = 0;
+
   // The offset at which the copy continues, and the last reported end of the source. -1: unknown.
   virtual Offset next() const = 0;
   virtual Offset source_end() const = 0;

@@ -17,6 +17,8 @@ class TruncationDetector {
     said_ = ends_below_what_was_read ? said_ + 1 : 0;
     return said_ >= kAnswers;
   }
+  // The next question must be for the log's end, because a fetch session leaves out what has not changed.
+  bool is_suspected() const { return said_ > 0; }
 
  private:
   int said_ = 0;  // consecutive reports

@@ -1,4 +1,4 @@
-// The hold of a cluster that has started empty under an id that the archive knows (link/hold.h).
+// The hold of a cluster (link/hold.h).
 #pragma once
 #include <string>
 
@@ -9,7 +9,11 @@ namespace tributary::ops {
 // Returns why the cluster is held, or an empty text. A broker that has just started needs a moment to find
 // that out; this waits for it, and fails if the store does not answer.
 Result<std::string> read_hold(Session& session);
-// Returns false if a broker has refused, which is reported then.
+// Returns whether the cluster is held. Fails if that is because another cluster has replaced it.
+Result<bool> awaits_restore(Session& session);
+// Both return false if a broker has refused, which is reported then. `lost` is the id of the lost cluster.
+Result<bool> begin_hold(Session& session, const std::string& lost);
+// The cluster becomes the newest incarnation of its id, if the store tells which ones there are.
 Result<bool> end_hold(Session& session, bool dry_run);
 
 struct ArchiveResumeOptions {

@@ -93,8 +93,9 @@ struct RestoreOptions {
   int16_t replicas = -1;             // -1: the cluster's default
   bool dry_run = false;
   bool wait = false;  // until all records are here, which can take any time
-  // A topic of the name that clients have written to makes room, too. Its records must be set aside first.
+  // The brokers restore it by an order. So a topic of the name that clients have written to makes room, too.
   bool sets_aside = false;
+  bool is_recovery = false;  // the archived settings replace this cluster's own
   // If this cluster enforces no access rules, `save_file` gets them for this file. Empty: they are not saved.
   std::string acl_file;
   std::function<Status(const std::string& path, const std::string& text)> save_file;
@@ -106,6 +107,7 @@ struct RestoredRecords {
   int64_t count = 0;     // without those of aborted transactions
   bool is_exact = true;  // otherwise a leader has changed, and the offsets of its partition were counted
   int64_t transactions_in_doubt = 0;  // these are aborted, but may have been committed
+  TimestampMs last_commit_ms = 0;     // of the other transactions
 };
 struct ArchivedEnd {
   Offset offset = 0;

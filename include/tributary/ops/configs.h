@@ -11,7 +11,7 @@ namespace tributary::ops {
 inline constexpr std::string_view kDefaultReplicationFactor = "default.replication.factor";
 
 struct ConfigResource {
-  enum class Type : int8_t { kTopic = 2, kBroker = 4, kGroup = 32 };
+  enum class Type : int8_t { kTopic = 2, kBroker = 4, kClientMetrics = 16, kGroup = 32 };
   Type type = Type::kTopic;
   std::string name;  // a broker's id, or empty for the defaults of all brokers
 

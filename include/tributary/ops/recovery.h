@@ -1,5 +1,6 @@
 // `tributary platform recover`: brings a lost cluster back from the archive, and then its links.
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,7 @@ struct RecoverOptions {
   std::string cluster;   // the id under which it was archived; empty: the same
   std::vector<std::string> declared_topics = {};
   std::vector<Neighbour> neighbours = {};
+  std::map<std::string, std::string> others = {};  // the names of all other clusters, by their ids
   bool dry_run = false;
 };
 

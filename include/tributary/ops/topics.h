@@ -45,8 +45,6 @@ using OffsetList = std::map<PartitionId, ListedOffset>;
 Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
                                 Isolation isolation = Isolation::kReadUncommitted,
                                 Reach reach = Reach::kTopic);
-// Where the leaders' logs end, with the records that their followers lack.
-Result<OffsetList> list_log_ends(Cluster& cluster, const Metadata& topics);
 
 // By topic. An empty list stands for all partitions.
 using PartitionChoices = std::map<std::string, std::vector<int32_t>>;

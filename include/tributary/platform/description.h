@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -88,7 +89,8 @@ struct Cluster {
   std::vector<config::YamlNode> quotas;
   std::optional<int64_t> schema_ids;  // its range; null if it has no schema registry
   std::vector<DescribedSchema> schemas;
-  std::vector<Declaration> links;  // named like the clusters that they copy from
+  std::vector<Declaration> links;       // named like the clusters that they copy from
+  std::set<std::string> stands_in_for;  // those of them whose users may log in here
   // For each link, the declared topics of its source that its flows select. True if one takes all partitions.
   std::map<std::string, std::map<std::string, bool>> copied_topics;
 

@@ -77,6 +77,7 @@ struct ArchiveStatus {
 //   CLUSTER/TOPIC       a StoredTopic for each topic that had this name, the oldest first
 //   CLUSTER/TOPIC/TOPIC-ID/FIRST/PARTITIONS/FROM/UNTIL
 //                       the SpanFindings of a restore of this time, in partition FIRST and some of the next
+inline constexpr TimestampMs kFromLogStart = -1;  // as FROM: where the lost logs began
 inline constexpr std::string_view kArchiveContents = "tributary.archive.contents/";
 inline constexpr std::string_view kArchivedSettings = "@settings";
 
@@ -88,10 +89,13 @@ struct StoredTopic {
   bool has_manifest = true;
   std::string unfinished_copy_of, damage, record, layout;
   std::map<std::string, std::string> configs;
+  int32_t replicas = 0;  // 0: not known
 
   void fields(auto& f) {
     f("configs", configs, "damage", damage, "deleted_ms", deleted, "has_manifest", has_manifest);
-    f("layout", layout, "partitions", partitions, "record", record, "stored_until_ms", stored_until);
+    f("layout", layout, "partitions", partitions, "record", record);
+    if (f.has(replicas > 0)) f("replicas", replicas);
+    f("stored_until_ms", stored_until);
     f("topic_id", id, "unfinished_copy_of", unfinished_copy_of, "written_ms", written);
   }
 };
@@ -222,6 +226,19 @@ struct RecordedEnd {
   void cells(auto& f) { f.cells(topic_id, partition, offset, epoch, has_start_mark); }
 };
 inline constexpr Question<OneCluster, List<RecordedEnd>> kRecordedEnds{kArchiveQuestion, "ends"};
+
+struct CompleteTopic {
+  Uuid topic_id;
+  TimestampMs until = 0;  // the archive has all records that were appended to it before
+
+  void cells(auto& f) { f.cells(topic_id, until); }
+};
+struct LastState : List<CompleteTopic> {  // the list is empty unless the cluster had transactions
+  TimestampMs written_ms = 0;             // when a broker last recorded its progress; 0: not known
+
+  void fields(auto& f) { List::fields(f), f("written_ms", written_ms); }
+};
+inline constexpr Question<OneCluster, LastState> kLastState{kArchiveQuestion, "last-state"};
 
 struct Gap {  // in the archive of this cluster
   Address address;

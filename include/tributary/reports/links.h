@@ -13,9 +13,13 @@ struct LinkPartition {
   std::optional<double> lag_seconds;
   std::optional<int64_t> records, kept, dropped, bytes;  // since this broker leads the partition
   int64_t lost = 0;  // offsets that the source no longer had, since then too
+  // Of a mirror whose source has other records than were copied: from which offset on; -1: not known yet.
+  std::optional<int64_t> fork = {};
 
   void fields(auto& f) {
-    f("bytes", bytes, "dropped", dropped, "flow", flow, "is_promoting", is_promoting, "kept", kept);
+    f("bytes", bytes, "dropped", dropped, "flow", flow);
+    if (f.has(fork.has_value())) f("fork", fork);
+    f("is_promoting", is_promoting, "kept", kept);
     f("lag", lag, "lag_seconds", lag_seconds, "lost_offsets", lost, "mode", mode, "partition", partition);
     f("position", position, "reason", reason, "records", records, "source_end", source_end);
     f("source_partition", source_partition, "source_topic", source_topic, "state", state, "topic", topic);

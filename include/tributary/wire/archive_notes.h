@@ -25,6 +25,7 @@ struct ArchiveNotes {
   // Transactions that a restore has aborted; see archive::RestoreReader::Part. Earlier versions do not tell.
   std::vector<Offset> in_doubt = {};
   int64_t unended = 0;
+  TimestampMs last_commit_ms = 0;  // of the restored transactions; 0: there is none, or it is not known
   bool operator==(const ArchiveNotes&) const = default;
 };
 

@@ -13,7 +13,9 @@ Status rewrite_batch(const BatchView& batch, std::span<const RecordView> kept,
                      std::optional<TimestampMs> horizon, std::vector<uint8_t>& out);
 // Appends the batch without records, to keep what its header says.
 void write_empty_batch(const BatchView& batch, std::vector<uint8_t>& out);
-// Appends a batch that only says that there are no records from `first` to `last`.
-void write_gap(Offset first, Offset last, LeaderEpoch epoch, std::vector<uint8_t>& out);
+// Appends a batch that only says that there are no records from `first` to `last`. `base_timestamp` is that
+// of the first batch that it stands for.
+void write_gap(Offset first, Offset last, LeaderEpoch epoch, std::vector<uint8_t>& out,
+               TimestampMs base_timestamp = kNoTimestamp);
 
 }  // namespace tributary::wire

@@ -15,7 +15,7 @@
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/control/topic_names.h"
-#include "tributary/link/aside_topic.h"
+#include "tributary/link/recovery_order.h"
 
 namespace tributary::broker {
 namespace {
@@ -142,6 +142,7 @@ std::vector<std::string> to_create(const Request& request, const control::Image&
   for (const auto& asked : *message.topics) {
     if (!asked.name || image.find_topic(*asked.name) || control::is_internal_topic(*asked.name)) continue;
     const AclResource topic = AclResource::topic(*asked.name);
+    if (link::is_closed(image, topic.name)) continue;
     if (!control::topic_name_fault(topic.name) && access.allows(AclOperation::kDescribe, topic) &&
         access.authorize_either(AclOperation::kCreate, AclOperation::kCreate, topic))
       names.emplace_back(topic.name);
@@ -176,12 +177,11 @@ void fill_cluster(wire::MetadataResponse& response, Request& request, const cont
   response.controller_id = controller_for_clients(image, listener, request.node().node_id);
 }
 
-// A topic whose records are aside is about to be restored. librdkafka would give up its waiting records if it
-// heard that the topic is unknown.
+// A topic that a recovery has closed is about to be restored. librdkafka would give up its waiting records if
+// it heard that the topic is unknown.
 ErrorCode why_missing(const control::Image& image, std::string_view topic) {
   if (control::topic_name_fault(topic)) return ErrorCode::kInvalidTopicException;
-  return image.find_topic(link::aside_of(topic)) ? ErrorCode::kLeaderNotAvailable
-                                                 : ErrorCode::kUnknownTopicOrPartition;
+  return link::is_closed(image, topic) ? ErrorCode::kLeaderNotAvailable : ErrorCode::kUnknownTopicOrPartition;
 }
 
 void fill_topics(wire::MetadataResponse& response, const Request& request, const control::Image& image,

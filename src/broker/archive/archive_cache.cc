@@ -43,6 +43,15 @@ ByteView cut_at(ByteView batches, Offset end) {
   return batches.first(size);
 }
 
+// The leader epochs of another topic would look to clients as if this one had gone back.
+void erase_epochs(MutableBytes batches) {
+  while (const auto batch = wire::BatchView::parse(batches)) {
+    const size_t size = batch->size();
+    wire::stamp_leader_epoch(batches, kNoLeaderEpoch);
+    batches = batches.subspan(size);
+  }
+}
+
 }  // namespace
 
 ArchiveCache::ArchiveCache(ArchiveCacheOptions options, archive::ObjectStore& store)
@@ -103,19 +112,19 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::load(const archive::PartitionAddr
   return segment;
 }
 
-Result<std::shared_ptr<const archive::RecordedEnds>> ArchiveCache::recorded_ends(
-    const std::string& cluster_id) {
+Result<std::shared_ptr<const ArchiveCache::Recorded>> ArchiveCache::recorded(const std::string& cluster_id) {
   constexpr std::chrono::seconds kSharedFor{2};
   {
     const Lock lock(recorded_mutex_);
     if (recorded_.cluster_id == cluster_id && std::chrono::steady_clock::now() < recorded_.valid_until)
-      return recorded_.ends;
+      return recorded_.content;
   }
   TRIBUTARY_ASSIGN(archive::RecordedEnds ends, archive::read_recorded_ends(store_, cluster_id));
+  TRIBUTARY_ASSIGN(archive::RecordedLogs logs, archive::read_recorded_logs(store_, cluster_id));
   const Lock lock(recorded_mutex_);
   recorded_ = {cluster_id, std::chrono::steady_clock::now() + kSharedFor,
-               std::make_shared<const archive::RecordedEnds>(std::move(ends))};
-  return recorded_.ends;
+               std::make_shared<const Recorded>(Recorded{std::move(ends), std::move(logs)})};
+  return recorded_.content;
 }
 
 Error ArchiveCache::silence() const {
@@ -128,21 +137,21 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
                                                      uint64_t& bytes) {
   const std::string prefix = address.prefix();
   probe_.requests.add();
-  TRIBUTARY_ASSIGN(const auto content,
-                   archive::get_in_ranges(store_, prefix + piece.object.name(), piece.object.size));
+  TRIBUTARY_ASSIGN(auto content, archive::get_in_ranges(store_, piece.object.key(prefix), piece.object.size));
   std::vector<uint8_t> txn_index;
   if (piece.object.has_txn_index) {
-    TRIBUTARY_ASSIGN(txn_index, store_.get(prefix + piece.object.txn_index_name(), 0, UINT64_MAX));
+    TRIBUTARY_ASSIGN(txn_index, store_.get(piece.object.txn_index_key(prefix), 0, UINT64_MAX));
   }
   bytes = content.size() + txn_index.size();
   probe_.bytes.add(bytes);
-  TRIBUTARY_TRY(archive::check_length(prefix + piece.object.name(), piece.object, content));
+  TRIBUTARY_TRY(archive::check_length(piece.object.key(prefix), piece.object, content));
   const archive::Timeline& timeline = history.old->timeline();
   const archive::AbortedTransactions indexed = storage::decode_txn_index(txn_index);
   TRIBUTARY_TRY(archive::check_txn_index(store_, prefix, timeline, piece, content, indexed));
   const ByteView batches = cut_at(content, piece.until);
   TRIBUTARY_ASSIGN(const auto aborted,
                    archive::find_aborted(store_, address, timeline, piece, batches, indexed, &history.log));
+  if (piece.object.folder) erase_epochs(content);
   std::string directory;
   {
     const Lock lock(mutex_);
@@ -153,7 +162,7 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
                                                 storage::encode_txn_index(aborted), std::move(files));
   if (!segment)
     return fail(segment.error().code,
-                fmt::format("cannot use {}{}: {}", prefix, piece.object.name(), segment.error().message));
+                fmt::format("cannot use {}: {}", piece.object.key(prefix), segment.error().message));
   return segment;
 }
 

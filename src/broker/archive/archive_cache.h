@@ -60,9 +60,13 @@ class ArchiveCache {
   // Returns the piece, if necessary after loading it. Only for work given to run().
   Result<SegmentPtr> load(const archive::PartitionAddress& address, const History& history,
                           const archive::Piece& piece);
-  // Returns archive::read_recorded_ends(), which the restores of many partitions share for some seconds. Only
-  // for work given to run().
-  Result<std::shared_ptr<const archive::RecordedEnds>> recorded_ends(const std::string& cluster_id);
+  // Returns what the brokers of a cluster have recorded. The restores of many partitions share that for some
+  // seconds. Only for work given to run().
+  struct Recorded {
+    archive::RecordedEnds ends;
+    archive::RecordedLogs logs;
+  };
+  Result<std::shared_ptr<const Recorded>> recorded(const std::string& cluster_id);
   // Returns the error for a caller that has waited for the store too long.
   Error silence() const;
 
@@ -94,7 +98,7 @@ class ArchiveCache {
   struct {
     std::string cluster_id;
     std::chrono::steady_clock::time_point valid_until;
-    std::shared_ptr<const archive::RecordedEnds> ends;
+    std::shared_ptr<const Recorded> content;
   } recorded_ GUARDED_BY(recorded_mutex_);
   ArchiveReadProbe probe_;
   net::WorkerPool pool_;

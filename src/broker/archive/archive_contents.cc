@@ -87,11 +87,17 @@ Result<reports::Parts> spans_of(archive::ObjectStore& store, const std::vector<s
   if (!id || !first || !partitions || !from || !until)
     return fail(Errc::kInvalidArgument, "expected CLUSTER/TOPIC/TOPIC-ID/FIRST/PARTITIONS/FROM/UNTIL");
   TRIBUTARY_ASSIGN(const auto recorded, archive::read_recorded_ends(store, parts[0]));
+  const bool is_recovery = *from == reports::kFromLogStart;
+  TRIBUTARY_ASSIGN(const auto logs,
+                   is_recovery ? archive::read_recorded_logs(store, parts[0]) : archive::RecordedLogs{});
   const auto end = std::chrono::steady_clock::now() + kTimeForSpans;
   reports::List<reports::SpanFinding> found;
   for (int32_t partition = *first; partition < *partitions; ++partition) {
-    TRIBUTARY_ASSIGN(const auto address, archive::fullest_copy(store, {parts[0], parts[1], *id, partition}));
-    archive::SpanReader reader(store, address, {*from, *until});
+    const archive::PartitionAddress named{parts[0], parts[1], *id, partition};
+    TRIBUTARY_ASSIGN(const auto address, archive::fullest_copy(store, named));
+    std::optional<archive::Retained> retained;
+    if (is_recovery) retained = {std::max(logs.start_of(named), logs.start_of(address))};
+    archive::SpanReader reader(store, address, {std::max<TimestampMs>(*from, 0), *until}, retained);
     TRIBUTARY_TRY(add_span(reader, recorded, partition, found.items));
     if (std::chrono::steady_clock::now() >= end) break;
   }
@@ -127,7 +133,8 @@ Result<reports::Parts> contents_of(archive::ObjectStore& store, const std::strin
                            .damage = topic.damage,
                            .record = manifest.record,
                            .layout = manifest.layout,
-                           .configs = {manifest.configs.begin(), manifest.configs.end()}});
+                           .configs = {manifest.configs.begin(), manifest.configs.end()},
+                           .replicas = manifest.replicas});
   }
   return in_parts(found);
 }

@@ -174,6 +174,19 @@ Result<Parts> list_ends(ArchiveService& service, const std::string& question) {
   return in_parts(std::move(list));
 }
 
+Result<Parts> tell_last_state(ArchiveService& service, const std::string& question) {
+  const std::string cluster = reports::kLastState.read(question).cluster;
+  TRIBUTARY_ASSIGN(const auto recorded, archive::read_recorded_logs(*service.store, cluster));
+  reports::LastState state{{}, recorded.written_ms};
+  for (const auto& [key, log] : recorded.logs) {
+    if (!recorded.has_transactions) break;
+    if (state.items.empty() || state.items.back().topic_id != key.first)
+      state.items.push_back({key.first, INT64_MAX});
+    state.items.back().until = std::min(state.items.back().until, log.complete);
+  }
+  return in_parts(std::move(state));
+}
+
 Result<Parts> accept_gap(ArchiveService& service, const std::string& question) {
   const reports::Gap asked = reports::kAcceptGap.read(question);
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
@@ -258,6 +271,7 @@ constexpr Question kQuestions[] = {
     {reports::kListObjects.ask, answer_from_store<list_page>},
     {reports::kReadObjects.ask, answer_read},
     {reports::kRecordedEnds.ask, answer_from_store<list_ends>},
+    {reports::kLastState.ask, answer_from_store<tell_last_state>},
     {reports::kAcceptGap.ask, answer_from_store<accept_gap>, true},
     {reports::kAcceptCompaction.ask, answer_from_store<accept_compaction>, true},
     {reports::kRemakeFiles.ask, answer_from_store<remake_files>, true},

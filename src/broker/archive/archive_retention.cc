@@ -34,7 +34,7 @@ ExpiryRule rule_of(Shard& shard, const std::string& topic, int64_t retention_ms)
 }  // namespace
 
 bool is_archive_keeper(const ArchiveService& service, const control::Image& image) {
-  return service.hold_watch->has_ended() && service.cluster.may_lead(service.node.clock.monotonic_ns()) &&
+  return service.hold_watch->may_write() && service.cluster.may_lead(service.node.clock.monotonic_ns()) &&
          link::coordinator_of(link::kArchiveLink, image) == service.node.node_id;
 }
 

@@ -53,6 +53,7 @@ void ArchiveState::run() {
 
 // Topics without records get their manifests only here.
 Status ArchiveState::keep_all() {
+  const TimestampMs began = node_.clock.wall_ms();
   archive::Progress progress;
   std::vector<LedTopic> topics;
   control::ImagePtr image;
@@ -68,8 +69,13 @@ Status ArchiveState::keep_all() {
     TRIBUTARY_TRY(keep_topic(topic.name, topic.id, topic.manifest));
     progress.manifests[topic.id] = checksum_of(topic.manifest);
   }
-  if (progress != written_)
-    TRIBUTARY_TRY(archive::write_progress(store_, node_.cluster_id, node_.node_id, progress));
+  progress.has_transactions = !progress.logs.empty() && image->find_topic(control::kTransactionStateTopic);
+  if (progress != written_ || progress.has_transactions) {
+    archive::Progress dated = progress;
+    dated.written_ms = began;
+    TRIBUTARY_TRY(archive::write_progress(store_, node_.cluster_id, node_.node_id, dated));
+  }
+  if (progress.has_transactions) note_change();
   written_ = std::move(progress);
   const Lock reading(progress_mutex_), lock(mutex_);
   read_.clear();
@@ -116,7 +122,7 @@ Status ArchiveState::learn_manifest(const LedTopic& topic) {
 
 Status ArchiveState::keep_manifests(const control::ImagePtr& image, const archive::PartitionAddress& topic,
                                     const archive::TopicManifest& manifest) {
-  if (service_.hold_watch->has_ended()) TRIBUTARY_TRY(keep_cluster(image));
+  if (service_.hold_watch->may_write()) TRIBUTARY_TRY(keep_cluster(image));
   return keep_topic(topic.topic, topic.topic_id, manifest);
 }
 

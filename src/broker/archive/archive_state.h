@@ -20,6 +20,10 @@ class ArchiveState {
   // ---- any thread
 
   void note_change() { keeping_.run_after(service_.interval); }
+  // Records were deleted, which a recovery must not bring back. Other partitions often follow.
+  void note_deletion() {
+    keeping_.run_after(std::min(service_.interval.load(), std::chrono::milliseconds(1'000)));
+  }
   void note_urgent_change() { keeping_.run_now(); }
   // The settings of a topic may have changed. Another broker may store them, and they may be changed back
   // before this one does.

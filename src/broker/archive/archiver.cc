@@ -77,7 +77,8 @@ void Archiver::serve_next() {
 Result<bool> Archiver::carry_out(const ArchivePlace& place) {
   TRIBUTARY_ASSIGN(Assignment assignment, assignment_for(place));
   if (std::holds_alternative<std::monostate>(assignment.task)) return false;
-  if (!assignment.manifest.is_tiered_restore()) TRIBUTARY_TRY(service_.hold_watch->allow_writes());
+  if (!assignment.manifest.is_tiered_restore() || service_.hold_watch->is_replaced())
+    TRIBUTARY_TRY(service_.hold_watch->allow_writes());
   const auto* first = std::get_if<archive::TakeOverTask>(&assignment.task);
   const bool takes_over = first != nullptr;
   if (takes_over) {

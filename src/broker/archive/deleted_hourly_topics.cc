@@ -51,7 +51,7 @@ void DeletedHourlyTopics::run() {
 
 // A broker that may not lead may not know all topics.
 Status DeletedHourlyTopics::search() {
-  if (!service_.cluster.may_lead(node_.clock.monotonic_ns()) || !service_.hold_watch->has_ended()) return {};
+  if (!service_.cluster.may_lead(node_.clock.monotonic_ns()) || !service_.hold_watch->may_write()) return {};
   Shard& shard = *node_.shards[0];
   const std::string patterns = ask_shard(shard, [&](Shard& here) {
     return control::broker_text(*here.image(), here.values(), node_.node_id,

@@ -7,6 +7,7 @@
 #include "links/links.h"
 #include "shard/ask_shard.h"
 #include "shard/shard.h"
+#include "tributary/archive/incarnation.h"
 #include "tributary/archive/lost_cluster.h"
 #include "tributary/link/hold.h"
 
@@ -15,6 +16,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kHoldRetry{2'000};
 constexpr std::string_view kWayOut = "'tributary archive resume' starts anew without them";
+constexpr const char* kReplaced = "cluster_replaced";
 
 }  // namespace
 
@@ -22,61 +24,110 @@ HoldWatch::HoldWatch(ArchiveService& service)
     : service_(service),
       problem_(service.problems, ArchiveTrouble::kHold),
       job_(service.pool, [this] { run(); }) {
-  service.links.hold.set(fmt::format(
-      "{}{} to tell whether it has records of a lost cluster with this id; 'tributary archive status' "
-      "shows why, and {}",
-      link::kUndecided, service.store->name(), kWayOut));
+  const Lock lock(mutex_);
+  service.links.hold.set(reason());
 }
 
 void HoldWatch::follow(const control::Image& image) {
-  if (is_noted_) return;
-  const control::ConfigMap* defaults = image.find_config(control::ResourceType::kBroker, "");
-  is_noted_ = defaults != nullptr && defaults->contains(std::string(link::kNoHoldKey));
-  if (is_noted_) announce({});
-  if (!has_ended_ || is_noted_) job_.run_now();
+  InMetadata now;
+  if (const control::ConfigMap* defaults = image.find_config(control::ResourceType::kBroker, "")) {
+    const auto own = defaults->find(link::kIncarnationKey);
+    now = {defaults->contains(link::kNoHoldKey), defaults->contains(link::kOrderedHoldKey),
+           own == defaults->end() ? "" : own->second};
+  }
+  const Lock lock(mutex_);
+  if (std::exchange(metadata_, now) == now && stored_) return;
+  announce();
+  job_.run_now();
 }
 
 Status HoldWatch::allow_writes() {
-  if (!has_ended_) TRIBUTARY_TRY(ask_store());
-  return has_ended_ ? Status{} : fail(Errc::kBusy, "the cluster is held");
+  if (may_write_) return {};
+  const Lock asking(asking_);
+  Lock lock(mutex_);
+  const bool is_held = stored_ && !reason().empty();
+  lock.unlock();
+  if (!is_held && !may_write_) TRIBUTARY_TRY(ask_store());
+  return may_write_ ? Status{} : fail(Errc::kBusy, "the cluster is held");
 }
 
-// A hold that this broker has found ends only by the note in the metadata, which any other broker writes that
-// knows better. So it does no harm if this broker's image is old.
+// A lost topic counts until the metadata has the note, which any other broker writes that knows better. So it
+// does no harm if this broker's image is old.
 Status HoldWatch::ask_store() {
-  const Lock lock(asking_);
-  if (has_ended_ || !lost_topic_.empty()) return {};
+  Lock lock(mutex_);
+  const InMetadata own = metadata_;
+  const bool seeks_lost_topic = !stored_ && !own.is_noted;
+  InStore found = stored_.value_or(InStore{});
+  lock.unlock();
+  archive::ObjectStore& store = *service_.store;
+  const auto list = [&store](const archive::ListRequest& request) { return store.list(request); };
+  TRIBUTARY_ASSIGN(found.highest_incarnation, archive::highest_incarnation(node_.cluster_id, list));
+  if (own.incarnation > found.highest_incarnation) {
+    TRIBUTARY_TRY(archive::claim_incarnation(store, node_.cluster_id, own.incarnation));
+    found.highest_incarnation = own.incarnation;
+  }
   const auto has_topic = [this](const Uuid& id) {
     return ask_shard(*node_.shards[0],
                      [&](Shard& shard) { return shard.image()->find_topic(id) != nullptr; });
   };
-  TRIBUTARY_ASSIGN(lost_topic_, archive::find_lost_topic(*service_.store, node_.cluster_id, has_topic));
-  if (lost_topic_.empty()) {
-    announce({});
-  } else {
-    announce(
-        fmt::format("this cluster has started empty, but the archive has topics of a lost cluster with its "
-                    "id, such as {}. "
-                    "Links, uploads and hourly files wait: 'tributary platform recover' or 'tributary "
-                    "restore --all' brings "
-                    "the records back, and {}",
-                    lost_topic_, kWayOut));
+  if (seeks_lost_topic) {
+    TRIBUTARY_ASSIGN(found.lost_topic, archive::find_lost_topic(store, node_.cluster_id, has_topic));
   }
-  job_.run_now();
+  lock.lock();
+  if (own.is_noted) found.lost_topic.clear();
+  stored_ = std::move(found);
+  announce();
   return {};
 }
 
-void HoldWatch::announce(const std::string& reason) {
-  const Lock lock(announcing_);
-  if (has_ended_ || !service_.links.hold.set(reason)) return;
-  has_ended_ = reason.empty();
-  net::post(node_.control, [&service = service_] { service.links.agents->plan_again(); });
+std::string HoldWatch::reason() const {
+  if (stored_ && !stored_->lost_topic.empty() && !metadata_.is_noted)
+    return fmt::format(
+        "this cluster has started empty, but the archive has topics of a lost cluster with its id, such as "
+        "{}. Links, uploads and hourly files wait: 'tributary platform recover' or 'tributary restore --all' "
+        "brings the records back, and {}",
+        stored_->lost_topic, kWayOut);
+  if (stored_ && stored_->highest_incarnation > metadata_.incarnation)
+    return "another cluster with this id has replaced this one, as the archive shows. Links, uploads and "
+           "hourly files have stopped. Keep clients away from these brokers, save the records that only they "
+           "have, and stop them. If they are to be the real cluster again, run 'tributary archive resume'";
+  if (metadata_.is_ordered)
+    return "a recovery has begun in this cluster. Links, uploads and hourly files wait until 'tributary "
+           "platform recover' has ended; repeat it if it was interrupted, or give it up with 'tributary "
+           "archive resume'";
+  if (stored_ || metadata_.is_noted) return {};
+  return fmt::format(
+      "{}{} to tell whether it has records of a lost cluster with this id; 'tributary archive status' "
+      "shows why, and {}",
+      link::kUndecided, service_.store->name(), kWayOut);
 }
 
+void HoldWatch::announce() {
+  const std::string why = reason();
+  is_replaced_ = stored_ && metadata_.is_noted && stored_->highest_incarnation > metadata_.incarnation;
+  may_write_ = why.empty() && stored_ && stored_->highest_incarnation == metadata_.incarnation;
+  if (!service_.links.hold.set(why)) return;
+  net::post(node_.control, [&service = service_] { service.links.agents->plan_again(); });
+  job_.run_now();
+}
+
+// If the store fails, its own check reports that.
 void HoldWatch::run() {
+  Lock asking(asking_);
   const Status asked = ask_store();
-  if (!asked) return job_.run_after(kHoldRetry);  // the check of the store reports it
-  if (!has_ended_) return problem_.raise(service_.links.hold.reason());
+  asking.unlock();
+  report();
+  job_.run_after(asked ? service_.interval.load() : std::min(service_.interval.load(), kHoldRetry));
+}
+
+void HoldWatch::report() {
+  Lock lock(mutex_);
+  const std::string why = reason();
+  const bool is_noted = metadata_.is_noted;
+  lock.unlock();
+  is_replaced_ ? node_.problems.raise({kReplaced, "", why}) : node_.problems.clear(kReplaced);
+  if (!why.empty() && !why.starts_with(link::kUndecided)) return problem_.raise(why);
+  if (!may_write_) return;
   if (problem_.is_raised()) {
     spdlog::info("the hold has ended: links, uploads and hourly files go on");
     problem_.clear();
@@ -84,7 +135,7 @@ void HoldWatch::run() {
     service_.state->note_urgent_change();
     service_.departed_topics->note_change();
   }
-  if (!is_noted_) note_end();
+  if (!is_noted) note_end();
 }
 
 void HoldWatch::note_end() {

@@ -1,5 +1,6 @@
-// Finds out whether this cluster is held (link/hold.h). It asks the store until it knows, and notes in the
-// metadata if there is no hold, so that later starts do not depend on the store.
+// Finds out whether this cluster is held (link/hold.h). It asks the store before the first write, and then
+// once in each interval of the archive. If the cluster has not started empty, it notes that in the metadata,
+// so that the links do not depend on the store at later starts.
 #pragma once
 #include <atomic>
 
@@ -18,21 +19,35 @@ class HoldWatch {
   // Whoever writes to the archive asks this first. Fails if the cluster is held, or if the store does not
   // tell. May wait for the store.
   Status allow_writes();
-  bool has_ended() const { return has_ended_; }
+  bool may_write() const { return may_write_; }
+  bool is_replaced() const { return is_replaced_; }
 
  private:
+  struct InMetadata {
+    bool is_noted = false, is_ordered = false;
+    std::string incarnation = {};
+    bool operator==(const InMetadata&) const = default;
+  };
+  struct InStore {
+    std::string highest_incarnation;
+    std::string lost_topic;
+  };
+
   void run();
-  Status ask_store();
-  void announce(const std::string& reason);
+  Status ask_store() REQUIRES(asking_);
+  std::string reason() const REQUIRES(mutex_);
+  void announce() REQUIRES(mutex_);
+  void report();
   void note_end();
 
   ArchiveService& service_;
   Node& node_ = service_.node;
-  std::atomic<bool> has_ended_{false}, is_noted_{false};
-  Mutex announcing_;  // orders the changes of ArchiveService::hold
-  Mutex asking_;      // held while the store is asked
-  std::string lost_topic_ GUARDED_BY(asking_);
-  ArchiveProblem problem_;  // only the job uses it
+  std::atomic<bool> may_write_{false}, is_replaced_{false};
+  Mutex asking_;  // held while the store is asked
+  Mutex mutex_;   // also orders the changes of ArchiveService::hold
+  InMetadata metadata_ GUARDED_BY(mutex_);
+  std::optional<InStore> stored_ GUARDED_BY(mutex_);  // null until the store has answered
+  ArchiveProblem problem_;                            // only the job uses it
   JobPool::Job job_;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "archive/hold_watch.h"
 #include "archive/hourly_writer.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/random.h"
@@ -38,8 +39,10 @@ void LastUploads::run() {
   problem_.clear();
 }
 
-// A topic that was deleted before the store heard of it stays out of the archive.
+// A topic that was deleted before the store heard of it stays out of the archive. So do those of a held
+// cluster, whose records a recovery has set aside.
 Status LastUploads::finish(LastUpload& last) {
+  if (service_.problems.has(ArchiveTrouble::kHold)) return {};
   archive::ObjectStore& store = *service_.store;
   const archive::PartitionAddress& address = last.address;
   if (!has_manifest_ || has_manifest_->first != address.topic_id) {

@@ -134,6 +134,8 @@ void LedPartition::on_lost(const archive::OffsetRange& offsets) {
 void LedPartition::on_progress(replica::Partition& partition, replica::ProgressHook& hook) {
   const uint64_t seen = partition.bytes_for(hook);
   upload_.on_committed(seen - std::exchange(hook.seen_bytes, seen));
+  if (std::exchange(log_start_, log().start_offset()) != log().start_offset() && !upload_.options().is_tiered)
+    shard_.archive().service().state->note_deletion();
   // Records that need a new schema may be uploaded at any moment.
   if (shard_.node().schemas.known != nullptr && wire::holds_schemas(partition.name().topic)) upload_.flush();
   if (upload_.waiting_bytes() > shard_.archive().most_waiting_bytes()) give_up_oldest();

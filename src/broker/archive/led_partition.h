@@ -52,6 +52,7 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   replica::Partition& partition_;
   const uint64_t term_;
   archive::PartitionUpload upload_;
+  Offset log_start_ = partition_.log().start_offset();  // at the last look
   replica::ProgressHook hook_;
   std::vector<std::pair<Offset, std::function<void()>>> waiting_;  // see when_uploaded()
   bool is_over_limit_ = false;  // more than tributary.archive.max.waiting.bytes wait

@@ -73,13 +73,13 @@ OldRecords::Known& OldRecords::known_of(const Key& key) {
 // Forgets the partitions that were not used for the longest time.
 void OldRecords::make_room(const Known& latest) {
   size_t objects = 0;
-  for (const auto& [key, known] : partitions_) objects += known.stored.objects.size() + 1;
+  for (const auto& [key, known] : partitions_) objects += known.size();
   while (objects > kMostObjects) {
     const auto oldest = std::ranges::min_element(partitions_, {}, [&](const auto& one) {
       return one.second.is_listing || &one.second == &latest ? UINT64_MAX : one.second.last_use;
     });
     if (oldest->second.is_listing || &oldest->second == &latest) return;
-    objects -= oldest->second.stored.objects.size() + 1;
+    objects -= oldest->second.size();
     partitions_.erase(oldest);
   }
 }
@@ -129,9 +129,14 @@ void OldRecords::list(const replica::Partition& partition, Known& known, const L
   const ListTask task{key_of(partition), std::min(unchanged, std::exchange(known.outdated_from, INT64_MAX)),
                       state, partition.log().size_bytes(), archive::epochs_of(partition.log())};
   faults_.begin(address_of(partition));
-  cache().run([this, &store = cache().store(), task, address = address_of(partition)] {
+  cache().run([this, &store = cache().store(), task = task, address = address_of(partition),
+               may_inherit = partition.is_copy && task.from == 0]() mutable {
     auto found = archive::list_segments(store, address, task.from);
-    shard_.post([this, task, found = std::move(found)] { on_listed(task, found); });
+    if (found && may_inherit) {
+      auto heritage = archive::read_heritage(store, address);
+      heritage ? void(task.heritage = std::move(*heritage)) : void(found = tl::unexpected(heritage.error()));
+    }
+    shard_.post([this, task = std::move(task), found = std::move(found)] { on_listed(task, found); });
   });
 }
 
@@ -150,7 +155,8 @@ void OldRecords::on_listed(const ListTask& task, const Result<archive::SegmentLi
     known.stored.objects = std::move(objects);
     const archive::OldLog::LocalLog log{task.state.start, task.log_bytes, task.state.retention_bytes,
                                         task.epochs};
-    known.old_log = std::make_shared<const archive::OldLog>(known.stored, log);
+    if (task.heritage) known.heritage = *task.heritage;
+    known.old_log = std::make_shared<const archive::OldLog>(known.stored, log, known.heritage);
     known.listed = task.state;
     known.listed_ns = shard_.now_ns();
     make_room(known);

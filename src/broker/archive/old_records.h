@@ -80,6 +80,7 @@ class OldRecords {
   };
   struct Known {
     archive::SegmentListing stored;
+    archive::Heritage heritage;
     OldLogPtr old_log;  // made of `stored`; null: not listed yet
     LogState listed;    // when the last successful listing began
     int64_t listed_ns = 0;
@@ -89,6 +90,8 @@ class OldRecords {
     bool is_listing = false;
     std::vector<std::function<void()>> waiting;  // for the listing
     uint64_t last_use = 0;
+
+    size_t size() const { return stored.objects.size() + heritage.timeline.pieces().size() + 1; }
   };
   struct ListTask {
     Key key;
@@ -96,6 +99,7 @@ class OldRecords {
     LogState state;
     uint64_t log_bytes = 0;
     archive::Epochs epochs;
+    std::optional<archive::Heritage> heritage = {};  // what the task has found; null: it has not looked
   };
 
   static Key key_of(const replica::Partition& partition) {

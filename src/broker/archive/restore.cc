@@ -17,17 +17,35 @@ constexpr size_t kMostInDoubt = 1'000;
 
 Result<archive::RestoreReader::Part> read_span(ArchiveCache& cache, const archive::PartitionAddress& source,
                                                archive::TimeSpan span,
+                                               std::optional<archive::Retained> retained,
                                                std::optional<archive::RestoreReader>& reader, Offset from,
                                                std::span<const storage::ActiveProducer> open) {
+  if (reader && reader->span().is_located()) return reader->read(from, open);
+  TRIBUTARY_ASSIGN(const auto recorded, cache.recorded(source.cluster_id));
   if (!reader) {
     TRIBUTARY_ASSIGN(const auto address, archive::fullest_copy(cache.store(), source));
-    reader.emplace(cache.store(), address, span);
+    if (retained)
+      retained->log_start = std::max(recorded->logs.start_of(source), recorded->logs.start_of(address));
+    reader.emplace(cache.store(), address, span, std::move(retained));
   }
-  if (!reader->span().is_located()) {
-    TRIBUTARY_ASSIGN(const auto recorded, cache.recorded_ends(source.cluster_id));
-    TRIBUTARY_TRY(reader->span().locate(*recorded));
-  }
+  TRIBUTARY_TRY(reader->span().locate(recorded->ends));
   return reader->read(from, open);
+}
+
+archive::TimeSpan times_to_restore(const link::MirrorTopic& source, const storage::LogConfig& config) {
+  const int64_t kept_ms = config.remote_storage ? config.total_retention_ms : config.retention_ms;
+  if (source.lost_ms == 0 || !config.delete_policy || kept_ms < 0) return {source.from_ms, source.until_ms};
+  return {std::max<TimestampMs>(source.lost_ms - kept_ms, 0), source.until_ms};
+}
+
+// Without its positions, a gathered partition would get its records a second time.
+std::optional<archive::Retained> retained_by(const link::MirrorTopic& source) {
+  if (source.lost_ms == 0) return std::nullopt;
+  if (source.layout.steps.empty()) return archive::Retained{};
+  return archive::Retained{0, [](const wire::BatchView& batch) {
+                             const auto position = link::decode_position(batch);
+                             return position && *position && (*position)->is_complete();
+                           }};
 }
 
 }  // namespace
@@ -36,7 +54,8 @@ Restore::Restore(Shard& shard, replica::Partition& partition, const link::Mirror
     : shard_(shard),
       partition_(partition),
       source_{source.cluster_id, source.topic, source.topic_id, partition.name().partition},
-      span_{source.from_ms, source.until_ms},
+      span_(times_to_restore(source, partition.log().config())),
+      retained_(retained_by(source)),
       reader_(std::make_shared<std::optional<archive::RestoreReader>>()),
       problem_(shard.archive().service().problems, ArchiveTrouble::kRestore) {
   if (partition.log().start_offset() == partition.log().end_offset()) progress_.notes.restored_records = 0;
@@ -56,14 +75,17 @@ void Restore::read_next() {
                                        partition_.topic_id(), partition_.name().partition};
   watch_store(kRestoreWatchEvery);
   cache.run([&shard = shard_, &cache, reader = reader_, from = partition_.log().end_offset(), copy,
-             source = source_, times = span_, is_tiered = partition_.log().config().remote_storage,
+             source = source_, times = span_, retained = retained_,
+             is_tiered = partition_.log().config().remote_storage,
              open = archive::open_transactions_of(partition_.log()),
              take = while_alive_([this](Found found) { this->take(std::move(found)); })] {
-    auto part = read_span(cache, source, times, *reader, from, open);
+    auto part = read_span(cache, source, times, retained, *reader, from, open);
     if (!*reader) return shard.post([take, part] { take(Found{part}); });
     const archive::SpanReader& span = (*reader)->span();
-    if (part && is_tiered && from == 0 && span.begin() > 0) {
-      const Status hidden = archive::delete_until(cache.store(), copy, span.begin());
+    // What a recovery leaves out has only expired, and is still there for replays.
+    const Offset deleted = retained ? span.timeline().deleted_until() : span.begin();
+    if (part && is_tiered && from == 0 && deleted > 0) {
+      const Status hidden = archive::delete_until(cache.store(), copy, deleted);
       if (!hidden) part = tl::unexpected<Error>(hidden.error());
     }
     Found found{std::move(part), span.begin(), span.end(), span.gaps()};
@@ -138,6 +160,7 @@ Status Restore::append(Found& found) {
   if (!batches.empty()) TRIBUTARY_TRY(partition_.append_copies(batches));
   intake.add_to(shard_.traffic());
   records_.add(batches, found.begin);
+  progress_.notes.last_commit_ms = records_.last_commit_ms();
   if (is_counted) progress_.notes.restored_records = records_.count();
   if (was_empty && partition_.log().start_offset() < found.begin) {  // a part of the batch was deleted
     shard_.archive().skip_until(partition_, found.begin);

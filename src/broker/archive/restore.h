@@ -38,6 +38,7 @@ class Restore {
   replica::Partition& partition_;
   const archive::PartitionAddress source_;
   const archive::TimeSpan span_;
+  const std::optional<archive::Retained> retained_;  // in a recovery; without the log start
   // Is used by one thread at a time. The first read makes it.
   const std::shared_ptr<std::optional<archive::RestoreReader>> reader_;
   ShardLinks::Restored progress_;

@@ -243,8 +243,11 @@ LedPartition* ShardArchive::find(const replica::Partition& partition) const {
 
 archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& partition) const {
   archive::TopicManifest manifest;
-  if (const auto topic = shard_.image()->find_topic(partition.topic_id()))
+  if (const auto topic = shard_.image()->find_topic(partition.topic_id())) {
+    const control::PartitionImage& first = topic->partitions.front();
     manifest.partitions = static_cast<int32_t>(topic->partitions.size());
+    manifest.replicas = static_cast<int32_t>(first.replicas.size() - first.removing_replicas.size());
+  }
   const control::ConfigMap* configs =
       shard_.image()->find_config(control::ResourceType::kTopic, partition.name().topic);
   if (configs != nullptr) manifest.configs = *configs;
@@ -328,6 +331,9 @@ void ShardArchive::add_progress(archive::Progress& progress, std::vector<LedTopi
     if (key.second == 0)
       topics.push_back(
           {partition.name().topic, key.first, manifest_of(partition), partition.state().replicas});
+    const archive::PartitionUpload& upload = led->upload();
+    progress.logs[key] = {upload.options().is_tiered ? 0 : partition.log().start_offset(),
+                          upload.is_idle() ? archive::Progress::kIdle : upload.complete()};
     auto recorded = led->progress();
     if (!recorded) continue;
     recorded->has_hourly_files = led->upload().options().is_hourly && hourly.is_done(key.first, key.second);

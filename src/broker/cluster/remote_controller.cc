@@ -42,6 +42,9 @@ bool is_of_no_controller(const wire::EnvelopeResponse& response) {
 bool is_of_no_controller(const wire::CreateTopicsResponse& response) {
   return !response.topics.empty() && response.topics.front().error_code == ErrorCode::kNotController;
 }
+bool is_of_no_controller(const wire::DeleteTopicsResponse& response) {
+  return !response.responses.empty() && response.responses.front().error_code == ErrorCode::kNotController;
+}
 bool is_of_no_controller(const wire::CreatePartitionsResponse& response) {
   return !response.results.empty() && response.results.front().error_code == ErrorCode::kNotController;
 }
@@ -326,6 +329,11 @@ void RemoteController::create_partitions(wire::CreatePartitionsRequest request, 
         std::ranges::copy(response->results, std::back_inserter(all.results));
         done(&all);
       }));
+}
+
+void RemoteController::delete_topics(wire::DeleteTopicsRequest request, TopicsDeleted done) {
+  attempt(
+      make_call<wire::DeleteTopicsRequest, wire::DeleteTopicsResponse>(std::move(request), std::move(done)));
 }
 
 void RemoteController::alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) {

@@ -13,6 +13,7 @@
 #include "cluster/cluster_service.h"
 #include "cluster/controller_access.h"
 #include "shard/request.h"
+#include "tributary/wire/messages/delete_topics.h"
 #include "tributary/wire/messages/envelope.h"
 
 namespace tributary::broker {
@@ -36,6 +37,8 @@ class RemoteController final : public ControllerAccess {
   };
   void create_topics_for(const Client& client, wire::CreateTopicsRequest request, TopicsMade done);
   void create_partitions(wire::CreatePartitionsRequest request, PartitionsMade done) override;
+  using TopicsDeleted = std::function<void(const wire::DeleteTopicsResponse*)>;
+  void delete_topics(wire::DeleteTopicsRequest request, TopicsDeleted done);
   void alter_configs(wire::IncrementalAlterConfigsRequest request, ConfigsAltered done) override;
   void allocate_producer_ids(IdsGiven done) override;
   // Links and automatic creation leave these topics out, because they are declared with settings of their

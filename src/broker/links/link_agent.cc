@@ -38,6 +38,7 @@ LinkAgent::LinkAgent(LinkService& service, link::LinkDefinition definition, clie
       coordinator_(service, link_->name, [this] { plan_soon(); }),
       gaps_(service, link_->name),
       groups_(service, {service.node.control, *security_}, link_),
+      group_configs_(service, {service.node.control, *security_}, link_),
       plan_timer_(service.node.control),
       work_(service.node.shards.size()) {}
 
@@ -66,6 +67,7 @@ LinkReport LinkAgent::report() const {
   report.refused = refused_;
   report.warnings = warnings_;
   for (const auto* notes : {&deleted_sources_, &remarks_}) report.notes.insert(notes->begin(), notes->end());
+  for (const auto& [group, note] : group_configs_.notes()) report.notes.emplace("group " + group, note);
   report.returns = returns_;
   report.groups = groups_.report();
   if (speaks_) {
@@ -97,10 +99,13 @@ void LinkAgent::plan() {
   link::Plan plan = make_plan();
   source_.want_details(speaks_ ? SourceWatch::Details{plan.without_ends, plan.without_starts, plan.absent}
                                : SourceWatch::Details{});
+  source_.set_refused(plan.is_held && service_.hold.reason().empty());
   has_all_sources_ = plan.has_all_sources;
   end_waiver(plan);
   say_news(plan);
   groups_.follow(source_.catalog(), plan);
+  const bool copies = speaks_ && plan.fault.empty();
+  group_configs_.follow(copies ? source_.catalog() : nullptr, image_);
   share_out(plan);
   if (speaks_) coordinator_.carry_out(std::move(plan));
 }

@@ -9,6 +9,7 @@
 #include "tributary/net/timer.h"
 
 #include "links/gap_recorder.h"
+#include "links/group_config_replicator.h"
 #include "links/group_offset_replicator.h"
 #include "links/link_coordinator.h"
 #include "links/link_report.h"
@@ -54,6 +55,7 @@ class LinkAgent {
   LinkCoordinator coordinator_;
   GapRecorder gaps_;
   GroupOffsetReplicator groups_;
+  GroupConfigReplicator group_configs_;
   net::Timer plan_timer_;
   bool plan_due_ = false;
   std::map<std::string, std::string> refused_;  // of the last plan, like the next four

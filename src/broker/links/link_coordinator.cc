@@ -1,7 +1,5 @@
 #include "links/link_coordinator.h"
 
-#include "cluster/remote_controller.h"
-
 #include <spdlog/spdlog.h>
 
 #include <deque>
@@ -52,6 +50,7 @@ bool LinkCoordinator::carry_out(link::Plan plan) {
   alter_configs(order);
   make_topics(order);
   make_partitions(order);
+  delete_topics(order);
   one_done();
   return true;
 }
@@ -94,7 +93,7 @@ void LinkCoordinator::make_topics(const OrderPtr& order) {
     auto& topic = request.topics.emplace_back();
     topic.name = wanted.name;
     topic.num_partitions = wanted.partitions;
-    topic.replication_factor = -1;  // this cluster's default
+    topic.replication_factor = wanted.replicas;
     for (const auto& [name, value] : wanted.configs) topic.configs.push_back({name, value, {}});
     spdlog::info("link {}: creating topic {} with {} partitions", link_, wanted.name, wanted.partitions);
   }
@@ -117,6 +116,16 @@ void LinkCoordinator::make_partitions(const OrderPtr& order) {
   if (request.topics.empty()) return;
   outstanding_.add();
   controller_.create_partitions(std::move(request), take(order, &wire::CreatePartitionsResponse::results));
+}
+
+void LinkCoordinator::delete_topics(const OrderPtr& order) {
+  wire::DeleteTopicsRequest request;
+  request.timeout_ms = kChangeTimeoutMs;
+  for (const Uuid& id : order->plan.deleted_topics)
+    if (request.topics.size() < kChangesAtOnce) request.topics.push_back({std::nullopt, id, {}});
+  if (request.topics.empty()) return;
+  outstanding_.add();
+  controller_.delete_topics(std::move(request), take(order, &wire::DeleteTopicsResponse::responses));
 }
 
 template <typename Response, typename Items>
@@ -153,6 +162,13 @@ void LinkCoordinator::note(const wire::CreatePartitionsResponse::CreatePartition
   faults_.topics.emplace(
       result.name,
       fmt::format("the partitions that the source has added cannot be created here: {}", why(result)));
+}
+
+// If the id is unknown, an earlier request has deleted the topic.
+void LinkCoordinator::note(const wire::DeleteTopicsResponse::DeletableTopicResult& result) {
+  if (result.error_code != ErrorCode::kUnknownTopicId)
+    faults_.topics.emplace(result.name.value_or(result.topic_id.to_string()),
+                           fmt::format("it cannot be deleted: {}", why(result)));
 }
 
 std::map<std::string, std::string> LinkCoordinator::refused() const {

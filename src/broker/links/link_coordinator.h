@@ -9,7 +9,7 @@
 #include <string>
 #include "tributary/net/timer.h"
 
-#include "cluster/controller_access.h"
+#include "cluster/remote_controller.h"
 #include "links/link_service.h"
 #include "tributary/base/countdown.h"
 #include "tributary/link/plan.h"
@@ -42,16 +42,18 @@ class LinkCoordinator {
   void alter_configs(const OrderPtr& order);
   void make_topics(const OrderPtr& order);
   void make_partitions(const OrderPtr& order);
+  void delete_topics(const OrderPtr& order);
   template <typename Response, typename Items>
   std::function<void(const Response*)> take(const OrderPtr& order, Items Response::* items);
   void note(const wire::IncrementalAlterConfigsResponse::AlterConfigsResourceResponse& result);
   void note(const wire::CreateTopicsResponse::CreatableTopicResult& result);
   void note(const wire::CreatePartitionsResponse::CreatePartitionsTopicResult& result);
+  void note(const wire::DeleteTopicsResponse::DeletableTopicResult& result);
   void say_new_faults() const;
   void one_done();
   void rest();
 
-  ControllerAccess& controller_;
+  RemoteController& controller_;
   const std::string link_;
   const std::function<void()> plan_again_;
   net::Timer rest_;

@@ -124,7 +124,8 @@ reports::LinkPartition to_told(const CopyReport& copy) {
           .kept = copy.kept,
           .dropped = copy.scanned - copy.kept,
           .bytes = copy.bytes,
-          .lost = static_cast<int64_t>(copy.lost_offsets)};
+          .lost = static_cast<int64_t>(copy.lost_offsets),
+          .fork = copy.fork};
 }
 
 reports::LinkReturn to_told(const std::string& topic, Result<link::MirrorTopic> offered) {

@@ -34,6 +34,7 @@ struct CopyReport {
   std::string last_gap;                   // as in link::SourceTarget
   Offset position = -1, source_end = -1;  // at the source; -1: unknown
   int64_t lag_ms = 0;
+  std::optional<Offset> fork;                                   // as in reports::LinkPartition
   uint64_t scanned = 0, kept = 0, bytes = 0, lost_offsets = 0;  // since it is led here
 
   // -1: unknown. The last end that the source has told proves a lag, but only a source that still answers

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "links/closed_topics.h"
 #include "security/link_credentials.h"
 #include "security/node_security.h"
 
@@ -53,6 +54,7 @@ void Links::reconfigure(const control::ImagePtr& image) {
     tell_shards(wanted);
   }
   image_ = image;
+  report_closed_topics(*image_, *mirrors_, node_.problems);
   promotions_.follow(image_, mirrors_);
   for (auto& [name, held] : links_) {
     if (held.agent) held.agent->follow(image_, mirrors_);
@@ -218,10 +220,12 @@ std::vector<LinkReport> Links::report() const {
     const bool is_own = mirror.state == link::MirrorTopicState::kPromoted || mirror.link.empty();
     if (!is_own && !links_.contains(mirror.link) && image_->find_topic(topic)) gone.insert(mirror.link);
   });
+  if (image_ && !link::read_recovery_state(*image_).ordered.empty()) gone.emplace(link::kArchiveLink);
   for (const std::string& name : gone) {
     LinkReport& report = reports.emplace_back();
     report.name = name;
     report.state = name == link::kArchiveLink ? "restoring" : "deleted";
+    if (name == link::kArchiveLink) promotions_.report_recovery(report);
     if (name != link::kArchiveLink)
       report.reason =
           "its mirrors stay read-only until 'link failover' makes them writable or they are deleted";

@@ -2,7 +2,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include "links/link_report.h"
 #include "shard/endpoint.h"
 
 namespace tributary::broker {
@@ -11,12 +10,15 @@ namespace {
 constexpr auto kAskEvery = std::chrono::milliseconds(200);
 constexpr int64_t kPromotionTimeoutMs = 5'000;
 
-void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& ends) {
+void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& ends,
+          std::vector<link::LeaderReport>& all) {
   for (const reports::Link& link : reports::understood<reports::Links>(text).links) {
     for (const reports::LinkPartition& flow : link.flows) {
       said.emplace(flow.topic, flow.partition, flow.state);
       if ((flow.state == link::kDetaching || flow.state == link::kRejoining) && flow.position)
         ends[{flow.topic, flow.partition}] = *flow.position;
+      all.push_back({link.name, flow.topic, flow.partition, flow.source_topic, flow.state, flow.reason,
+                     flow.position.value_or(-1)});
     }
   }
 }
@@ -26,6 +28,7 @@ void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& en
 Promotions::Promotions(LinkService& service)
     : service_(service),
       writer_(service, "promotion", [this] { ask_again(); }),
+      recovery_writer_(service, std::string(link::kArchiveLink), [this] { ask_again(); }),
       channel_(service.node.brokers().channel("link-promotion")),
       timer_(service.node.control) {}
 
@@ -42,15 +45,27 @@ void Promotions::follow(control::ImagePtr image, std::shared_ptr<const link::Mir
     any_ = false;
     mirrors_->for_each([this](const auto&, const auto& mirror) { any_ |= is_on_its_way(mirror.state); });
   }
-  if (any_ && !asking_) ask();
+  if ((any_ || link::has_recovery(*image_)) && !asking_) ask();
+}
+
+void Promotions::report_recovery(LinkReport& report) const {
+  report.notes.insert(waits_.begin(), waits_.end());
+  report.refused = faults_;
+  report.refused.merge(recovery_writer_.refused());
+}
+
+std::set<NodeId> Promotions::leaders() const {
+  std::set<NodeId> all = link::leaders_to_ask(here());
+  all.merge(link::leaders_in_recovery(here()));
+  return all;
 }
 
 void Promotions::ask() {
   asking_ = true;
   said_.clear();
   ends_.clear();
-  const auto leaders = link::leaders_to_ask(here());
-  leaders_.assign(leaders.begin(), leaders.end());
+  const auto all = leaders();
+  leaders_.assign(all.begin(), all.end());
   ask_next();
 }
 
@@ -79,7 +94,8 @@ void Promotions::take(const wire::DescribeConfigsResponse* answer) {
   if (std::exchange(fault_, fault) != fault && !fault.empty())
     spdlog::warn("promotion of mirrors waits for broker {}: {}", resource_, fault);
   if (answer != nullptr && !answer->results.empty()) {
-    for (const auto& entry : answer->results.front().configs) read(entry.value.value_or(""), said_, ends_);
+    for (const auto& entry : answer->results.front().configs)
+      read(entry.value.value_or(""), said_, ends_, reports_);
   }
   ask_next();
 }
@@ -89,7 +105,11 @@ void Promotions::finish() {
   link::Plan plan;
   plan.records = link::next_steps(here(), said_, ends_);
   writer_.carry_out(std::move(plan));
-  if (!link::leaders_to_ask(here()).empty()) ask_again();
+  link::Plan recovery = link::plan_recovery(here(), node_.cluster_id, std::exchange(reports_, {}));
+  waits_ = recovery.refused;
+  faults_ = recovery.remarks;
+  recovery_writer_.carry_out(std::move(recovery));
+  if (!leaders().empty()) ask_again();
 }
 
 void Promotions::ask_again() {

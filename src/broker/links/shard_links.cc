@@ -3,8 +3,8 @@
 #include "links/links.h"
 #include "shard/shard.h"
 #include "tributary/base/assert.h"
-#include "tributary/link/aside_topic.h"
 #include "tributary/link/promotion.h"
+#include "tributary/link/recovery_order.h"
 
 namespace tributary::broker {
 
@@ -224,6 +224,7 @@ void ShardLink::end(Copy& copy) {
     gatherings_.of(*copy.partition).remove(copy.source_key);
     gatherings_.drop_if_empty(*copy.partition);
   }
+  if (copy.mirror) shard_.links().note_forked(*copy.partition, copy.mirror->has_diverged);
   copy.mirror.reset();
   copy.source = nullptr;
   copy.done_end = -1;
@@ -317,6 +318,13 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
   }
   copy.done_end = -1;
   report.reason = target->reason();
+  if (copy.mirror && target->has_diverged) {
+    report.fork = copy.mirror->fork();
+    report.reason += fmt::format(
+        ". 'tributary link resume {} --topic {}' keeps the mirror's records, and puts the source's new ones "
+        "behind them, at higher offsets than they have there",
+        report.link, report.topic);
+  }
   if (report.reason.empty() && report.state != link::kCopied) {
     report.reason = copy.lane->stalled(copy.feed);
     if (!report.reason.empty()) report.state = kStalled;
@@ -437,8 +445,28 @@ void ShardLinks::on_config(replica::Partition& partition) {
 void ShardLinks::report(std::vector<CopyReport>& copies) const {
   for (const auto& [name, link] : links_) link.report(copies);
   shard_.for_each_partition([&](const replica::Partition& partition) {
-    if (partition.is_leader()) report_rest(partition, copies);
+    if (partition.is_leader() && !report_closed(partition, copies)) report_rest(partition, copies);
   });
+}
+
+// Tells a recovery where a log ends that it is about to copy. Returns false for other partitions.
+bool ShardLinks::report_closed(const replica::Partition& partition, std::vector<CopyReport>& copies) const {
+  const auto& [topic, index] = partition.name();
+  if (!in_recovery_ || !link::is_to_be_copied(*in_recovery_, *mirrors_, topic, partition.topic_id()))
+    return false;
+  CopyReport& report = copies.emplace_back();
+  report.link = link::kArchiveLink;
+  report.topic = topic;
+  report.source_topic = partition.topic_id().to_string();
+  report.partition = report.source_partition = index;
+  report.position = partition.log().end_offset();
+  report.state = partition.last_stable_offset() == partition.log().next_offset() ? link::kClosed : "closing";
+  return true;
+}
+
+void ShardLinks::note_forked(const replica::Partition& partition, bool is_forked) {
+  const std::pair key{partition.topic_id(), partition.name().partition};
+  is_forked ? void(forked_.insert(key)) : void(forked_.erase(key));
 }
 
 // Reports a partition of a mirror if nothing is copied into it now.
@@ -461,6 +489,7 @@ void ShardLinks::report_rest(const replica::Partition& partition, std::vector<Co
   } else if (is_copied(mirror->state) || mirror->state == link::MirrorTopicState::kPaused) {
     report.state = is_copied(mirror->state) ? kStopped : kPaused;
     report.reason = mirror->reason;
+    if (forked_.contains({partition.topic_id(), report.partition})) report.fork = -1;
     report.is_promoting = mirror->state == link::MirrorTopicState::kPromoting;
     report.position = mirror->shifts_of(report.partition).there(partition.log().end_offset());
   } else {
@@ -527,8 +556,8 @@ void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition
 void ShardLinks::note_origin(replica::Partition& partition) const {
   const auto& [topic, index] = partition.name();
   partition.is_mirror = is_mirror(topic);
-  const bool is_aside = with_side_topics_ && with_side_topics_->find_topic(link::aside_of(topic));
-  partition.is_restoring = is_aside || (partition.is_mirror && mirror_of(topic)->is_restoring());
+  const bool is_closed = in_recovery_ && link::is_closed(*in_recovery_, topic);
+  partition.is_restoring = is_closed || (partition.is_mirror && mirror_of(topic)->is_restoring());
   const link::MirrorTopic* mirror = mirror_of(topic);
   partition.is_copy = mirror != nullptr && mirror->describes(partition.topic_id());
   partition.log().set_copied_end(copied_end(mirror, index, partition.is_copy));
@@ -538,11 +567,10 @@ void ShardLinks::on_image(const control::ImagePtr& before, const control::ImageP
   const auto defaults_of = [](const control::ImagePtr& of) {
     return of ? of->find_config(control::ResourceType::kBroker, "") : nullptr;
   };
-  const control::TopicPtr side = image->topic_at_or_after(link::kSideTopicPrefix);
-  const bool has_side_topics = side && side->name.starts_with(link::kSideTopicPrefix);
-  const bool had_side_topics = std::exchange(with_side_topics_, has_side_topics ? image : nullptr) != nullptr;
+  const bool was_in_recovery =
+      std::exchange(in_recovery_, link::has_recovery(*image) ? image : nullptr) != nullptr;
   // Revisions share the parts that did not change, so it is enough to compare pointers.
-  if (!had_side_topics && !has_side_topics && defaults_of(before) == defaults_of(image)) return;
+  if (!was_in_recovery && !in_recovery_ && defaults_of(before) == defaults_of(image)) return;
   mirrors_ = link::MirrorTopics::read(defaults_of(image), *mirrors_);
   shard_.for_each_partition([&](replica::Partition& partition) {
     note_origin(partition);
@@ -581,6 +609,7 @@ bool ShardLinks::is_mirror(std::string_view topic) const {
 void ShardLinks::on_removing(replica::Partition& partition) {
   restored_.erase({partition.topic_id(), partition.name().partition});
   end_copies(partition);
+  note_forked(partition, false);
 }
 
 void ShardLinks::end_copies(replica::Partition& partition) {

@@ -177,6 +177,8 @@ class ShardLinks final : public ShardPart {
   // Finds out which topics are mirrors, since only their links may write to them.
   void on_image(const control::ImagePtr& before, const control::ImagePtr& now) override;
   bool is_mirror(std::string_view topic) const;
+  // Remembers that a mirror has a fork while its link is paused.
+  void note_forked(const replica::Partition& partition, bool is_forked);
   // Empties a mirrored partition. Its copy ends, and another one begins.
   void begin_anew(replica::Partition& partition) { cuts_.begin_anew(partition); }
   // A partition that is restored from the archive: how far that has come. Forgotten when its role changes.
@@ -198,6 +200,7 @@ class ShardLinks final : public ShardPart {
   void take_step(replica::Partition& partition);
   void keep_positions(replica::Partition& partition);
   void end_open_transactions(replica::Partition& partition);
+  bool report_closed(const replica::Partition& partition, std::vector<CopyReport>& copies) const;
   void say_restored(const replica::Partition& partition, CopyReport& report) const;
   void report_rest(const replica::Partition& partition, std::vector<CopyReport>& copies) const;
   static void say_step(const replica::Partition& partition, const link::MirrorTopic& mirror,
@@ -207,8 +210,9 @@ class ShardLinks final : public ShardPart {
   LinkService& service_;
   Gatherings gatherings_;
   LogCuts cuts_;
-  control::ImagePtr with_side_topics_;  // the newest image, if it has any; see link/aside_topic.h
-  CountsByFlow earlier_counts_;         // it outlives the links
+  control::ImagePtr in_recovery_;  // the newest image, if it has a recovery; see link/recovery_order.h
+  CountsByFlow earlier_counts_;    // it outlives the links
+  std::set<std::pair<Uuid, int32_t>> forked_;  // the same
   std::map<std::string, ShardLink> links_;
   std::map<std::pair<Uuid, int32_t>, Restored> restored_;
   std::shared_ptr<const link::GatheredTopics> gathered_ = std::make_shared<const link::GatheredTopics>();

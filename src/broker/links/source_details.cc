@@ -41,6 +41,8 @@ void take_note(std::string_view name, std::string_view value, link::SourceCatalo
     return topic == source.topics.end() ? nullptr : &topic->second;
   };
   if (name == link::kHoldKey) source.hold = value;
+  if (name == link::kIncarnationKey) source.incarnation = value;
+  if (name == link::kNoHoldKey && source.incarnation.empty()) source.incarnation = link::kFirstIncarnation;
   if (link::SourceTopic* topic = topic_behind(link::kGatherConfigPrefix))
     topic->layout = link::parse_layout(value);
   if (link::SourceTopic* topic = topic_behind(link::kMirrorConfigPrefix)) {
@@ -140,13 +142,16 @@ void SourceDetails::ask_mirrors() {
   auto& resource = request_.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(control::ResourceType::kBroker);
   auto& keys = resource.configuration_keys.emplace();
-  for (const std::string& topic : std::exchange(names_, {std::string(link::kHoldKey)})) {
+  const std::vector<std::string> of_holds{std::string(link::kHoldKey), std::string(link::kNoHoldKey),
+                                          std::string(link::kIncarnationKey)};
+  for (const std::string& topic : std::exchange(names_, of_holds)) {
     source_->topics.at(topic).mirror.reset();
     source_->topics.at(topic).layout = {};
     names_.push_back(std::string(link::kMirrorConfigPrefix) + topic);
     names_.push_back(std::string(link::kGatherConfigPrefix) + topic);
   }
   source_->hold.reset();
+  source_->incarnation.clear();
   for (const std::string& name : names_) keys.emplace_back(name);
   channel_->call<wire::DescribeConfigsResponse>(
       any_, request_, kDetailsTimeoutMs,

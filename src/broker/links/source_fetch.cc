@@ -219,6 +219,8 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
     case Kind::kDone:
       return;
     default:
+      if (auto* mirror = copies_.at(key).mirror; mirror != nullptr && mirror->begin_search())
+        return finish(key, {});
       copies_.at(key).note_fault(action.why, now_ms());
       link_.retry_after(kRetryStopped);
       spdlog::error("link {}: stopped copying {}-{}: {}", link_.work().link->name, partition.name().topic,
@@ -289,6 +291,11 @@ void SourceFetch::say(const std::string& what) {
   stall_.note_fault(what, now_ms());
   for (auto& [key, copy] : copies_) {
     copy.caught_up.note_fault();
+    // A promotion must be able to end without the source, once all records are here.
+    if (!copy.feed.promoting && copy.target->begin().kind == Kind::kFetch) {
+      copy.target->doubt_source();
+      if (copy.target->begin().kind != Kind::kFetch) back_off(key);
+    }
     go_back_to_leader(key, copy);
   }
   PeerFetch::say(what);

@@ -66,6 +66,10 @@ void SourceWatch::request_metadata_refresh() {
   if (!looking_ && timer_.time_left() > rest_) look_in(rest_);
 }
 
+void SourceWatch::set_refused(bool is_refused) {
+  if (std::exchange(is_refused_, is_refused) != is_refused && is_refused) request_metadata_refresh();
+}
+
 void SourceWatch::want_configs(bool wanted) {
   if (std::exchange(configs_wanted_, wanted) == wanted || !wanted) return;
   details_due_ = {};
@@ -106,10 +110,14 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
     return finish(false);
   }
   next_ = link::read_catalog(*answer);
-  if (catalog_) keep_newer(*catalog_, next_);
-  if (catalog_) next_.hold = catalog_->hold;
+  // A source that was away may have come back with older disks.
+  if (catalog_ && fault_said_.empty()) keep_newer(*catalog_, next_);
+  if (catalog_) {
+    next_.hold = catalog_->hold;
+    next_.incarnation = catalog_->incarnation;
+  }
   topics_ = link::choose_topics(*link_, next_);
-  const bool all = steady_clock::now() >= details_due_ || !next_.hold.value_or("").empty();
+  const bool all = steady_clock::now() >= details_due_ || !next_.hold.value_or("").empty() || is_refused_;
   if (all) details_due_ = steady_clock::now() + kDetailsEvery;
   SourceDetails::Wanted wanted;
   wants_more_ = false;
@@ -159,7 +167,7 @@ void SourceWatch::finish(bool answered) {
   const bool in_vain = !answered || (std::exchange(doubted_, false) && !changed);
   if (answered && in_vain) ++turn_;  // another broker may know more
   rest_ = in_vain ? std::min(2 * rest_, refresh) : kShortestRest;
-  const bool is_held = answered && !next_.hold.value_or("").empty();
+  const bool is_held = answered && (!next_.hold.value_or("").empty() || is_refused_);
   look_in(!answered || wants_more_ ? rest_ : is_held ? std::min(refresh, kWhileHeld) : refresh);
   if (changed) {
     catalog_ = std::make_shared<const link::SourceCatalog>(std::move(next_));

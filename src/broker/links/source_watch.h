@@ -31,6 +31,8 @@ class SourceWatch {
   const std::string& fault() const { return fault_said_; }
   // Somebody has noticed a change at the source. Asks it soon, but waits longer after each false alarm.
   void request_metadata_refresh();
+  // The link takes the source for held. So it is asked often, and for everything.
+  void set_refused(bool is_refused);
   void want_configs(bool wanted);
   // The topics whose end offsets are requested once, those whose log starts are requested each time, and
   // those that are requested by name if the source does not list them.
@@ -68,6 +70,7 @@ class SourceWatch {
   link::SourceCatalog next_;  // while it is being read
   std::optional<SourceDetails> details_;
   bool configs_wanted_ = false;
+  bool is_refused_ = false;
   Details wanted_;
   bool wants_more_ = false;  // than the last check has requested
   uint64_t answers_ = 0;

@@ -6,6 +6,7 @@
 #include "tributary/link/hold.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/link/plan.h"
+#include "tributary/link/recovery_order.h"
 #include "tributary/link/start_points.h"
 
 namespace tributary::broker {
@@ -73,10 +74,10 @@ bool take_by_id(const Access& access, const Uuid& id, wire::DeleteTopicsResponse
 // With these, a client makes the brokers connect anywhere, copy any topic into its own, or truncate one.
 bool steers_links(std::string_view name) {
   constexpr std::string_view kPrefixes[] = {
-      link::kLinkConfigPrefix,    link::kMirrorConfigPrefix, link::kStartConfigPrefix,
-      link::kRewindConfigPrefix,  link::kGatherConfigPrefix, link::kLinkedConfigPrefix,
-      link::kAccountConfigPrefix, link::kWaiverConfigPrefix, link::kHoldKey,
-      "tributary.audit."};
+      link::kLinkConfigPrefix,     link::kMirrorConfigPrefix, link::kStartConfigPrefix,
+      link::kRewindConfigPrefix,   link::kGatherConfigPrefix, link::kLinkedConfigPrefix,
+      link::kAccountConfigPrefix,  link::kWaiverConfigPrefix, link::kHoldKey,
+      link::kRecoveryConfigPrefix, "tributary.audit."};
   return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return name.starts_with(prefix); });
 }
 

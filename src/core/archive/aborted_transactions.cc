@@ -66,7 +66,7 @@ class Outcomes {
     for (const Piece* witness : witnesses.pieces) {
       if (!witness->object.has_txn_index) continue;
       TRIBUTARY_ASSIGN(const auto index,
-                       store_.get(address_.prefix() + witness->object.txn_index_name(), 0, UINT64_MAX));
+                       store_.get(witness->object.txn_index_key(address_.prefix()), 0, UINT64_MAX));
       take_index(storage::decode_txn_index(index), witness->until);
     }
     if (witnesses.has_log && log_ != nullptr) {

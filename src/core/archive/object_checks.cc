@@ -108,16 +108,16 @@ Status check_txn_index(ObjectStore& store, const std::string& prefix, const Time
                        std::span<const storage::AbortedTransaction> aborted) {
   // Transactions are short, and all of them are usually committed.
   constexpr uint64_t kLookAhead = 256 << 10;
-  const std::string key = prefix + piece.object.name();
+  const std::string key = piece.object.key(prefix);
   const std::optional<SegmentObject> successor = successor_of(timeline, piece);
   TRIBUTARY_ASSIGN(const auto open, check_aborted(key, batches, aborted));
   // Before a cut, find_aborted() goes by the markers.
   if (open.empty() || !successor || witnesses_of(timeline, piece).has_cut) return {};
   if (!successor->has_txn_index) {
-    TRIBUTARY_ASSIGN(const auto next, store.get(prefix + successor->name(), 0, kLookAhead));
+    TRIBUTARY_ASSIGN(const auto next, store.get(successor->key(prefix), 0, kLookAhead));
     return check_markers_later(key, open, aborted, next);
   }
-  TRIBUTARY_ASSIGN(const auto index, store.get(prefix + successor->txn_index_name(), 0, UINT64_MAX));
+  TRIBUTARY_ASSIGN(const auto index, store.get(successor->txn_index_key(prefix), 0, UINT64_MAX));
   // The two indexes may be of logs that differ from the next epoch on.
   std::vector<storage::AbortedTransaction> later = storage::decode_txn_index(index);
   const Offset shared_until = timeline.next_epoch_start(piece.until);

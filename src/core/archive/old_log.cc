@@ -24,13 +24,14 @@ Offset first_within_bytes(const Timeline& timeline, const OldLog::LocalLog& log)
 
 }  // namespace
 
-OldLog::OldLog(const SegmentListing& stored, const LocalLog& log)
+OldLog::OldLog(const SegmentListing& stored, const LocalLog& log, const Heritage& heritage)
     : timeline_(Timeline::of_log(stored, log.epochs)),
       end_(log.start),
       tiered_from_(stored.tiering ? stored.tiering->start.value_or(INT64_MAX) : 0),
-      within_bytes_(first_within_bytes(timeline_, log)),
       gaps_(without(find_gaps(stored, timeline_, {INT64_MAX, end_}), {{end_, INT64_MAX}})),
       accepted_(stored.accepted) {
+  heritage.add_to(timeline_, gaps_, end_);
+  within_bytes_ = first_within_bytes(timeline_, log);
   timeline_.drop_before(timeline_.deleted_until());
 }
 

@@ -51,8 +51,11 @@ Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId 
   }
   for (const auto& [topic, checksum] : progress.manifests)
     manifests.push_back(json::array({topic.to_string(), checksum}));
-  return store.replace(progress_key(cluster_id, broker),
-                       as_bytes(json_text(json{{"partitions", partitions}, {"manifests", manifests}})));
+  json object{{"partitions", partitions}, {"manifests", manifests}, {"written_ms", progress.written_ms}};
+  for (const auto& [key, log] : progress.logs)
+    object["logs"].push_back(json::array({key.first.to_string(), key.second, log.start, log.complete}));
+  if (progress.has_transactions) object["transactions"] = true;
+  return store.replace(progress_key(cluster_id, broker), as_bytes(json_text(object)));
 }
 
 Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker) {
@@ -75,10 +78,20 @@ Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id
   for_each_row(object, "manifests", 1, [&](const Uuid& topic, const json& row) {
     progress.manifests[topic] = row[1].get<uint32_t>();
   });
+  for_each_row(object, "logs", 3, [&](const Uuid& topic, const json& row) {
+    progress.logs[{topic, row[1].get<int32_t>()}] = {row[2].get<Offset>(), row[3].get<TimestampMs>()};
+  });
+  if (!object.is_object()) return progress;
+  if (const json time = object.value("written_ms", json()); time.is_number_integer())
+    progress.written_ms = time;
+  progress.has_transactions = object.value("transactions", json()) == true;
   return progress;
 }
 
-Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& cluster_id) {
+namespace {
+
+Status for_each_progress(ObjectStore& store, const std::string& cluster_id,
+                         const std::function<void(const Progress&)>& visit) {
   const std::string prefix = cluster_id + "/progress-";
   std::vector<NodeId> brokers;
   TRIBUTARY_TRY(list_all(store, {prefix, "", "/"}, [&](const Listing& part) {
@@ -88,15 +101,42 @@ Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& c
         brokers.push_back(NodeId{*id});
     }
   }));
+  for (const NodeId broker : brokers) TRIBUTARY_TRY(read_progress(store, cluster_id, broker).map(visit));
+  return {};
+}
+
+}  // namespace
+
+Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& cluster_id) {
   RecordedEnds ends;
-  for (const NodeId broker : brokers) {
-    TRIBUTARY_ASSIGN(const Progress progress, read_progress(store, cluster_id, broker));
+  TRIBUTARY_TRY(for_each_progress(store, cluster_id, [&](const Progress& progress) {
     for (const auto& [key, partition] : progress.partitions) {
       Progress::Partition& newest = ends.try_emplace(key, partition).first->second;
       if (partition.leader_epoch > newest.leader_epoch) newest = partition;
     }
-  }
+  }));
   return ends;
+}
+
+// Both numbers only grow, so it does not matter which leader came last.
+Result<RecordedLogs> read_recorded_logs(ObjectStore& store, const std::string& cluster_id) {
+  RecordedLogs all;
+  TRIBUTARY_TRY(for_each_progress(store, cluster_id, [&](const Progress& progress) {
+    all.written_ms = std::max(all.written_ms, progress.written_ms);
+    all.has_transactions |= progress.has_transactions;
+    for (const auto& [key, log] : progress.logs) {
+      Progress::Log& known = all.logs[key];
+      known.start = std::max(known.start, log.start);
+      known.complete =
+          std::max(known.complete, log.complete == Progress::kIdle ? progress.written_ms : log.complete);
+    }
+  }));
+  return all;
+}
+
+Offset RecordedLogs::start_of(const PartitionAddress& address) const {
+  const auto found = logs.find({address.topic_id, address.partition});
+  return found == logs.end() ? 0 : found->second.start;
 }
 
 std::optional<Progress::Partition> find_archived(std::span<const Progress* const> all,

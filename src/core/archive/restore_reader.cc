@@ -18,7 +18,7 @@ struct TxnIndex {
 
 Result<TxnIndex> read_txn_index(ObjectStore& store, const std::string& prefix, const SegmentObject& object) {
   if (!object.has_txn_index) return TxnIndex{};
-  const auto bytes = store.get(prefix + object.txn_index_name(), 0, UINT64_MAX);
+  const auto bytes = store.get(object.txn_index_key(prefix), 0, UINT64_MAX);
   if (!bytes && bytes.error().code == Errc::kNotFound) return TxnIndex{};
   if (!bytes) return tl::unexpected<Error>(bytes.error());
   TxnIndex index{storage::decode_txn_index(*bytes)};
@@ -180,7 +180,9 @@ void CommittedRecords::add(ByteView batches, Offset begin) {
       sum += std::min<int64_t>(batch->record_count(), batch->next_offset() - begin);
     } else if (const auto type = control_type_of(*batch); type && batch->is_transactional()) {
       const auto ended = open_.extract(batch->producer_id());
-      if (ended && type == wire::ControlType::kCommit) count_ += ended.mapped();
+      if (!ended || type != wire::ControlType::kCommit) continue;
+      count_ += ended.mapped();
+      last_commit_ms_ = std::max(last_commit_ms_, batch->max_timestamp());
     }
   }
 }

@@ -285,7 +285,7 @@ Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const T
 
 Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAddress& address,
                                           const SegmentObject& object, Offset from, Offset until) {
-  const std::string key = address.prefix() + object.name();
+  const std::string key = object.key(address.prefix());
   TRIBUTARY_ASSIGN(std::vector<uint8_t> batches, store.get(key, 0, UINT64_MAX));
   size_t begin = 0, end = 0;
   Offset next = object.first;
@@ -309,13 +309,12 @@ Result<SegmentContent> read_segment(ObjectStore& store, const PartitionAddress& 
   SegmentContent content;
   TRIBUTARY_ASSIGN(content.batches, read_batches(store, address, object, from, until));
   if (object.has_txn_index) {
-    TRIBUTARY_ASSIGN(const auto txn_index,
-                     store.get(address.prefix() + object.txn_index_name(), 0, UINT64_MAX));
+    TRIBUTARY_ASSIGN(const auto txn_index, store.get(object.txn_index_key(address.prefix()), 0, UINT64_MAX));
     for (const auto& aborted : storage::decode_txn_index(txn_index)) {
       if (aborted.last_offset >= from && aborted.first_offset < until) content.aborted.push_back(aborted);
     }
   }
-  TRIBUTARY_TRY(check_aborted(address.prefix() + object.name(), content.batches, content.aborted));
+  TRIBUTARY_TRY(check_aborted(object.key(address.prefix()), content.batches, content.aborted));
   return content;
 }
 

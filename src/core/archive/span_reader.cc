@@ -4,6 +4,7 @@
 
 #include "tributary/archive/batch_times.h"
 #include "tributary/archive/gaps.h"
+#include "tributary/archive/heritage.h"
 #include "tributary/archive/object_checks.h"
 #include "tributary/wire/record_batch.h"
 
@@ -26,19 +27,24 @@ Result<std::vector<uint8_t>> SpanReader::read(Offset offset) {
 
 Status SpanReader::locate(const RecordedEnds& recorded) {
   TRIBUTARY_ASSIGN(const auto stored, list_segments(store_, address_, 0));
-  const Timeline whole = Timeline::of(stored);
-  timeline_ = whole;
-  end_ = std::max(timeline_.end(), timeline_.deleted_until());
+  timeline_ = Timeline::of(stored);
+  const Offset stored_end = timeline_.end();
+  const auto known = recorded.find({address_.topic_id, address_.partition});
+  gaps_ = find_gaps(stored, timeline_,
+                    expected_by(stored, known == recorded.end() ? Progress::Partition{} : known->second));
+  if (!retained_ && timeline_.start() > 0) {
+    TRIBUTARY_ASSIGN(const Heritage heritage, read_heritage(store_, address_));
+    heritage.add_to(timeline_, gaps_);
+  }
+  end_ = std::max(stored_end, timeline_.deleted_until());
   timeline_.drop_before(timeline_.deleted_until());
   begin_ = timeline_.empty() ? end_ : timeline_.start();
   if (span_.from > 0) TRIBUTARY_TRY(find_begin());
   if (span_.until < INT64_MAX) TRIBUTARY_TRY(find_end());
+  if (retained_) TRIBUTARY_TRY(keep_retained());
   begin_ = std::min(begin_, end_);
-  const auto known = recorded.find({address_.topic_id, address_.partition});
-  gaps_ = find_gaps(stored, whole,
-                    expected_by(stored, known == recorded.end() ? Progress::Partition{} : known->second));
   std::erase_if(gaps_, [this](const OffsetRange& gap) { return !may_be_in_span(gap); });
-  has_open_end_ = lacks_end_mark(stored) && may_be_in_span({whole.end(), INT64_MAX});
+  has_open_end_ = lacks_end_mark(stored) && may_be_in_span({stored_end, INT64_MAX});
   const auto compacted = stored.compacted.upper_bound(begin_);
   compacted_from_.reset();
   if (compacted != stored.compacted.end() && compacted->first < end_) compacted_from_ = compacted->first;
@@ -50,6 +56,7 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
 // If those two are not in order, the missing records may be of any time that they cover together.
 bool SpanReader::may_be_in_span(const OffsetRange& gap) const {
   if (gap.from >= begin_ && gap.until <= end_) return true;
+  if (retained_ && gap.until <= retained_->log_start) return false;
   const Piece *before = timeline_.find_before(gap.from), *behind = timeline_.find(gap.until);
   if (before != nullptr && behind != nullptr && before->object.latest > behind->object.earliest)
     return std::min(before->object.earliest, behind->object.earliest) < span_.until &&
@@ -61,7 +68,7 @@ bool SpanReader::may_be_in_span(const OffsetRange& gap) const {
 Status SpanReader::check_sizes() const {
   for (const Piece& piece : timeline_.pieces()) {
     if (piece.object.size == 0 && piece.until > begin_ && piece.from < end_)
-      return check_length(address_.prefix() + piece.object.name(), piece.object, {});
+      return check_length(piece.object.key(address_.prefix()), piece.object, {});
   }
   return {};
 }
@@ -69,7 +76,7 @@ Status SpanReader::check_sizes() const {
 Status SpanReader::find_begin() {
   begin_ = end_;
   for (const Piece& piece : timeline_.pieces()) {
-    if (piece.object.latest < span_.from) continue;
+    if (piece.object.latest < span_.from || (retained_ && piece.until <= retained_->log_start)) continue;
     TRIBUTARY_ASSIGN(const auto batches, get(piece, piece.from, piece.until));
     for (ByteView rest = batches; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
@@ -79,6 +86,27 @@ Status SpanReader::find_begin() {
       }
       rest = rest.subspan(batch->size());
     }
+  }
+  return {};
+}
+
+// A log that needs such batches has one in each 64 MiB.
+Status SpanReader::keep_retained() {
+  constexpr uint64_t kMostSearchedBytes = 192 << 20;
+  begin_ = std::max(begin_, retained_->log_start);
+  if (!retained_->is_needed || begin_ <= timeline_.start()) return {};
+  uint64_t searched = 0;
+  for (const Piece* piece = timeline_.find_before(end_); piece != nullptr && searched < kMostSearchedBytes;
+       piece = timeline_.find_before(piece->from)) {
+    TRIBUTARY_ASSIGN(const auto batches, get(*piece, piece->from, piece->until));
+    searched += batches.size();
+    Offset last = -1;
+    for (ByteView rest = batches; const auto batch = wire::BatchView::parse(rest);
+         rest = rest.subspan(batch->size()))
+      if (retained_->is_needed(*batch)) last = batch->base_offset();
+    if (last < 0) continue;
+    begin_ = std::min(begin_, last);
+    break;
   }
   return {};
 }

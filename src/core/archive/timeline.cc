@@ -49,6 +49,22 @@ void Timeline::drop_before(Offset offset) {
   index_times();
 }
 
+void Timeline::inherit(const Timeline& earlier, const std::shared_ptr<const std::string>& folder,
+                       Offset until) {
+  std::vector<Piece> all;
+  for (Piece piece : earlier.pieces_) {
+    if (piece.from >= until) break;
+    piece.until = std::min(piece.until, until);
+    if (!piece.object.folder) piece.object.folder = folder;
+    all.push_back(std::move(piece));
+  }
+  pieces_.insert(pieces_.begin(), all.begin(), all.end());
+  epoch_starts_.insert(earlier.epoch_starts_.begin(), earlier.epoch_starts_.lower_bound(until));
+  cuts_.insert(earlier.cuts_.begin(), earlier.cuts_.lower_bound(until));
+  index_times();
+  check_invariants();
+}
+
 void Timeline::index_times() {
   latest_.clear();
   for (const Piece& piece : pieces_)

@@ -30,6 +30,9 @@ Result<TopicManifest> parse_manifest(std::string_view text) {
   if (const json origin = object.value("restored_from", json()); origin.is_string())
     manifest.restored_from = origin;
   manifest.is_restoring = object.value("restoring", json()) == true;
+  if (const json replicas = object.value("replicas", json());
+      replicas.is_number_unsigned() && replicas <= INT16_MAX)
+    manifest.replicas = replicas;
   if (object.contains("record")) manifest.record = json_text(object["record"]);
   if (object.contains("layout")) manifest.layout = json_text(object["layout"]);
   return manifest;
@@ -91,9 +94,22 @@ bool TopicManifest::is_tiered_restore() const {
   return !restored_from.empty() && tiered != configs.end() && tiered->second == "true";
 }
 
+// A mirror has the same records as its predecessor.
+Offset TopicManifest::restored_until(int32_t partition) const {
+  const json fields = read_json(record);
+  if (!fields.is_object() || fields.contains("from_ms")) return 0;
+  if (fields.value("restored", json()) == true) return INT64_MAX;
+  const json ends = fields.value("ends", json());
+  const auto index = static_cast<size_t>(partition);
+  const bool is_known = fields.value("link", json()) == "@archive" && ends.is_array() &&
+                        index < ends.size() && ends[index].is_number_integer();
+  return is_known ? ends[index].get<Offset>() : 0;
+}
+
 std::string to_json(const TopicManifest& manifest) {
   json object{{"partitions", manifest.partitions}, {"configs", manifest.configs}};
   if (!manifest.restored_from.empty()) object["restored_from"] = manifest.restored_from;
+  if (manifest.replicas > 0) object["replicas"] = manifest.replicas;
   if (manifest.is_restoring) object["restoring"] = true;
   if (!manifest.record.empty()) object["record"] = read_json(manifest.record);
   if (!manifest.layout.empty()) object["layout"] = read_json(manifest.layout);

@@ -24,6 +24,23 @@ std::string mark_of(std::string_view identity) { return crypto::sha256_hex(ident
 
 std::string mark_of_topic(std::string_view name) { return mark_of(fmt::format("topic\n{}", name)); }
 
+std::string mark_of_user(std::string_view name, std::string_view mechanism) {
+  return mark_of(fmt::format("user\n{}\n{}", name, mechanism));
+}
+
+std::string mark_of_rule(const security::Rule& rule) {
+  return mark_of(fmt::format("acl\n{}\n{}\n{}\n{}\n{}\n{}\n{}", name_of(rule.resource_type),
+                             rule.resource_name, name_of(rule.pattern), rule.principal, rule.host,
+                             name_of(rule.operation), name_of(rule.permission)));
+}
+
+std::string mark_of_quota(const security::QuotaEntity& entity, std::string_view key) {
+  return mark_of(
+      fmt::format("quota\n{}\n{}\n{}", entity.user.value_or("*"), entity.client_id.value_or("*"), key));
+}
+
+std::string mark_of_own_password(std::string_view name) { return mark_of(fmt::format("password\n{}", name)); }
+
 Marks read_marks(const control::ConfigMap& broker_defaults) {
   Marks marks;
   for_each_part(broker_defaults, [&](const std::string&, const std::string& value) {

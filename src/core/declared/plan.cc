@@ -47,19 +47,14 @@ class Planner {
 
   void rule(const security::Rule& rule, const std::string& where) {
     const bool exists = facts_.rules.contains(rule);
-    const Step step = note(mark_of(fmt::format("acl\n{}\n{}\n{}\n{}\n{}\n{}\n{}", name_of(rule.resource_type),
-                                               rule.resource_name, name_of(rule.pattern), rule.principal,
-                                               rule.host, name_of(rule.operation), name_of(rule.permission))),
-                           exists);
+    const Step step = note(mark_of_rule(rule), exists);
     if (!exists) add({Subject::kRule, step, to_text(rule), where}).rule = &rule;
   }
 
   void quota(const std::pair<const config::QuotaName, config::DeclaredQuota>& quota) {
     const auto& [entity, key] = quota.first;
     const double* actual = find_in(facts_.quotas, quota.first);
-    const Step step = note(mark_of(fmt::format("quota\n{}\n{}\n{}", entity.user.value_or("*"),
-                                               entity.client_id.value_or("*"), key)),
-                           actual != nullptr);
+    const Step step = note(mark_of_quota(entity, key), actual != nullptr);
     if (actual != nullptr && *actual == quota.second.value) return;
     add({Subject::kQuota, step, name_of(entity), quota.second.where, key,
          actual ? fmt::to_string(*actual) : "", fmt::to_string(quota.second.value)})
@@ -81,11 +76,12 @@ class Planner {
     bool is_same = true;
     for (const auto& [mechanism, password] : present) {
       is_same = is_same && password == Facts::Password::kSame;
-      if (password == Facts::Password::kOther) differs(Step::kPassword, mechanism).actual = "[hidden]";
+      if (password != Facts::Password::kOther) continue;
+      differs(Step::kPassword, mechanism).actual = "[hidden]";
+      plan_.marks.insert(mark_of_own_password(name));
     }
     for (const std::string& mechanism : user.mechanisms) {
-      const Step step =
-          note(mark_of(fmt::format("user\n{}\n{}", name, mechanism)), present.contains(mechanism));
+      const Step step = note(mark_of_user(name, mechanism), present.contains(mechanism));
       if (!present.contains(mechanism)) differs(is_same ? step : Step::kPassword, mechanism);
     }
   }

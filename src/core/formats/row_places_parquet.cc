@@ -167,6 +167,17 @@ Status read_row_group(ThriftInput& in, ByteView file, size_t limit, const VisitR
   return {};
 }
 
+// Other writers use parts of the format that this reader does not know.
+Status check_writer(ThriftInput footer) {
+  std::string_view writer;
+  footer.read_struct([&](int id) {
+    if (id == 6) writer = footer.take_text();
+    return id == 6;
+  });
+  if (!footer.ok() || writer.starts_with("tributary ")) return {};
+  return fail(Errc::kUnsupported, "another program has written it, so its rows cannot be checked");
+}
+
 }  // namespace
 
 Status read_parquet_places(ByteView file, size_t memory_limit, const VisitRow& visit) {
@@ -175,6 +186,7 @@ Status read_parquet_places(ByteView file, size_t memory_limit, const VisitRow& v
   const uint64_t size = CheckedInput(file.last(kTail)).take_little_endian(sizeof(uint32_t));
   if (size > file.size() - kTail) return malformed_part("the footer");
   ThriftInput in(file.last(size + kTail).first(size));
+  TRIBUTARY_TRY(check_writer(in));
   Status read;
   bool has_groups = false;
   in.read_struct([&](int id) {

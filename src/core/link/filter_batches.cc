@@ -13,7 +13,12 @@ class Output {
   void drop(const wire::BatchView& batch) {
     if (first_ >= 0 && (epoch_ != batch.leader_epoch() || batch.last_offset() - first_ > INT32_MAX))
       end_gap();
-    if (first_ < 0) first_ = batch.base_offset();
+    if (first_ < 0) {
+      const bool is_uncompacted =
+          batch.record_count() > batch.last_offset_delta() && !batch.has_delete_horizon();
+      first_ = batch.base_offset();
+      base_timestamp_ = is_uncompacted ? batch.base_timestamp() : kNoTimestamp;
+    }
     last_ = batch.last_offset();
     epoch_ = batch.leader_epoch();
   }
@@ -30,7 +35,7 @@ class Output {
     kept_ += out_.size() - start;
   }
   void end_gap() {
-    if (first_ >= 0) wire::write_gap(first_, last_, epoch_, out_);
+    if (first_ >= 0) wire::write_gap(first_, last_, epoch_, out_, base_timestamp_);
     first_ = -1;
   }
   size_t kept() const { return kept_; }
@@ -41,6 +46,7 @@ class Output {
   Offset first_ = -1;  // of the open gap; -1: there is none
   Offset last_ = -1;
   LeaderEpoch epoch_ = kNoLeaderEpoch;
+  TimestampMs base_timestamp_ = kNoTimestamp;  // for link/witness.h
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "source_refusal.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/crc32c.h"
+#include "tributary/link/hold.h"
 #include "tributary/link/start_points.h"
 
 namespace tributary::link {
@@ -111,6 +112,7 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch, int64_t rewind, T
                                const Omissions& omitted) {
   rewinds_ = next >= 0 && rewind < known_.rewind.number;
   rewind_ = std::max(rewind, known_.rewind.number);
+  if (const PositionTable::Stream* written = home_.table.find(key_)) witnesses_ = written->witnesses;
   rewinds_ ? resume_from(-1, kNoLeaderEpoch) : resume_from(next, epoch);
   omitted_ = omitted;
   if (rewinds_) {
@@ -120,6 +122,7 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch, int64_t rewind, T
     done_until_ = done_until;
     continue_ancestors();
   }
+  doubt_source();
   note_state();
 }
 
@@ -159,6 +162,9 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch) {
   origins_ = OriginPaths(known_.origins);
   dead_letters_.clear();
   held_.clear();
+  std::erase_if(witnesses_, [next](const Witness& one) { return one.offset >= next; });
+  hearing_.reset();
+  truncation_ = {};
 }
 
 SourcePosition GatherSource::stated() const {
@@ -172,7 +178,8 @@ SourcePosition GatherSource::stated() const {
           .origins = {},
           .rewind = rewind_,
           .done_until = is_done() ? flow_->end.value_or(0) : 0,
-          .omitted = omitted_};
+          .omitted = omitted_,
+          .witnesses = witnesses_};
 }
 
 uint64_t GatherSource::lost_offsets() const {
@@ -195,7 +202,7 @@ FetchAction GatherSource::begin() const {
   if (!dead_letters_.empty())
     return {Kind::kDeadLetter, -1, "records have to be written to the dead letter topic first"};
   if (is_done()) return {Kind::kDone, -1, {}};
-  if (next_ < 0 || end_ < 0) return {Kind::kAskOffsets, -1, {}};
+  if (next_ < 0 || end_ < 0 || (hearing_ && truncation_.is_suspected())) return {Kind::kAskOffsets, -1, {}};
   return {};
 }
 
@@ -207,7 +214,10 @@ FetchAction GatherSource::next_action() {
   return {Kind::kDone, -1, {}};
 }
 
-FetchPosition GatherSource::position() const { return {fetch_from_, epoch_, known_.leader, -1}; }
+FetchPosition GatherSource::position() const {
+  if (hearing_) return {witnesses_[hearing_->left - 1].offset, kNoLeaderEpoch, known_.leader, -1};
+  return {fetch_from_, epoch_, known_.leader, -1};
+}
 
 // ---- where to read
 
@@ -226,16 +236,14 @@ FetchAction GatherSource::on_source_offsets(Offset start, Offset end, Offset at_
     return next_action();
   }
   if (next_ < 0) return start_reading(start, end, at_time);
+  if (hearing_) return seek_witness(start, end);
   const bool is_cut = truncation_.is_cut(end < next_);
   if (end < next_) {
     const std::string why =
         fmt::format("the source's log was truncated to offset {}, but was already read up to {}", end, next_);
     if (!is_cut) return {Kind::kBackOff, -1, why};
     has_diverged = flow_->lost == Lost::kStop;
-    if (has_diverged) return fail(why);
-    counters_.orphans.add_unshared(static_cast<uint64_t>(next_ - end));
-    resume_from(end, kNoLeaderEpoch);
-    return {Kind::kBackOff, -1, why};
+    return has_diverged ? fail(why) : continue_at_fork(end, kNoLeaderEpoch);
   }
   return next_ >= start ? FetchAction{} : skip_to(start);
 }
@@ -295,6 +303,7 @@ FetchAction GatherSource::refused(const Answer& answer) {
   const auto notes = wire::find_archive_notes(answer.unknown_tags).value_or(wire::ArchiveNotes{});
   const std::string why = describe_refusal(answer.error_code, notes);
   if (answer.error_code != ErrorCode::kOffsetOutOfRange) return {Kind::kBackOff, -1, why};
+  if (hearing_) return {Kind::kAskOffsets, -1, why};
   if (fetch_from_ != next_) {  // the batches before it have been deleted, so they are not asked for again
     fetch_from_ = next_;
     has_seen_ = true;
@@ -306,26 +315,16 @@ FetchAction GatherSource::refused(const Answer& answer) {
   return {Kind::kAskOffsets, -1, why};
 }
 
-// Gathered records cannot be removed. The source continues where the logs diverge, and reads the new records.
-FetchAction GatherSource::go_back(const wire::FetchResponse::EpochEndOffset& diverged) {
-  const Offset end = std::min(diverged.end_offset, next_);
-  const std::string why =
-      fmt::format("the source lost offsets {} to {} after they were read", end, next_ - 1);
-  counters_.orphans.add_unshared(static_cast<uint64_t>(next_ - end));
-  letters_end_ = -1;
-  resume_from(end, LeaderEpoch{diverged.epoch});
-  continue_ancestors();
-  return {Kind::kBackOff, -1, why};
-}
-
 // ---- what came
 
 FetchAction GatherSource::on_answer(const Answer& answer) {
   if (answer.error_code != ErrorCode::kNone) return refused(answer);
-  if (answer.diverging_epoch.end_offset >= 0) return go_back(answer.diverging_epoch);
+  if (const auto& diverged = answer.diverging_epoch; diverged.end_offset >= 0)
+    return continue_at_fork(diverged.end_offset, LeaderEpoch{diverged.epoch});
   source_end_ = answer.high_watermark;
   stable_end_ = answer.last_stable_offset;
   source_start_ = answer.log_start_offset;
+  if (hearing_) return hear_witness(answer);
   aborted_ = AbortedRecords(answer);
   const ByteView batches = answer.records.value_or(ByteView{});
   if (begins_within(batches)) {
@@ -370,7 +369,7 @@ FetchAction GatherSource::take(const wire::BatchView& batch) {
   // This batch was read before, but now it has a newer leader epoch: the source's log was truncated and
   // written again. A fetch from an offset before the truncation does not report that.
   if (batch.base_offset() < next_ && epoch_ != kNoLeaderEpoch && batch.leader_epoch() > epoch_)
-    return go_back({raw(epoch_), batch.base_offset(), {}});
+    return continue_at_fork(batch.base_offset(), epoch_);
   has_seen_ = true;
   if (batch.is_control()) origins_.note(batch);
   const bool is_aborted = aborted_.drop(batch);
@@ -386,6 +385,8 @@ FetchAction GatherSource::take(const wire::BatchView& batch) {
   }
   next_ = fetch_from_ = std::min(batch.next_offset(), end_);
   epoch_ = batch.leader_epoch();
+  if (const auto witness = Witness::of(batch); witness && witness->offset < next_)
+    add_witness(witnesses_, *witness);
   counters_.bytes.add_unshared(batch.size());
   home_.keeper.note_read(batch.size());
   return next_action();
@@ -494,6 +495,9 @@ void GatherSource::stage(const wire::BatchView& batch, bool all_usable) {
     // If the source is this cluster itself, its records may be copied again. The origins do not repeat it.
     if (key_.cluster_id == home_.cluster_id) std::erase(range.clusters, home_.cluster_id);
     if (part.empty() || std::ranges::find(range.clusters, home_.cluster_id) != range.clusters.end()) continue;
+    // When a recovery puts records back, the links read theirs again.
+    if (known_.keeps_producers && key_.topic.starts_with(kSideTopicPrefix) && !range.clusters.empty())
+      continue;
     SourcePosition from = position_behind(batch);
     from.next = std::min(range.end, end_);
     from.origins = std::move(range.clusters);

@@ -59,7 +59,7 @@ MirrorPartition::MirrorPartition(replica::Partition& partition, const StartAt& s
       guard_(partition.log()) {}
 
 // The states follow each other in the order of their declaration, but any can be skipped. So a failed mirror
-// never copies again, and a log is never compared after records were appended to it.
+// never copies again. Only doubt_source() goes back.
 void MirrorPartition::enter(MirrorState next) {
   TRIBUTARY_ASSERT(state_ <= next, "a mirror cannot go from {} to {}", name_of(state_), name_of(next));
   if (next != MirrorState::kChecking) own_batch_.reset();
@@ -82,9 +82,43 @@ FetchAction MirrorPartition::fail(std::string why) {
   return {Kind::kStop, -1, reason_};
 }
 
-FetchAction MirrorPartition::diverge(std::string why) {
+FetchAction MirrorPartition::diverge(std::string why, Offset from) {
   has_diverged = true;
+  diverged_at_ = std::min(from, copied_end());
   return fail(std::move(why));
+}
+
+void MirrorPartition::doubt_source() {
+  if (state_ == MirrorState::kMirroring && partition_.log().end_offset() > 0) state_ = MirrorState::kInit;
+}
+
+bool MirrorPartition::begin_search() {
+  if (!has_diverged || search_) return false;
+  search_ = Search{std::min(shifts().there(partition_.log().start_offset()), diverged_at_), diverged_at_};
+  return !search_->is_done();
+}
+
+void MirrorPartition::narrow_search(bool is_same) {
+  const auto ours = wire::BatchView::parse(*own_batch_);
+  if (is_same) {
+    search_->low = std::min(std::max(ours->next_offset(), search_->next() + 1), search_->high);
+  } else {
+    search_->high = std::min(std::max(ours->base_offset(), search_->low), search_->next());
+    search_->step *= search_->step < INT32_MAX ? 4 : 1;
+  }
+  own_batch_.reset();
+}
+
+// What the source has deleted cannot be copied again, so it counts as the same.
+FetchAction MirrorPartition::search(const Answer& answer) {
+  const auto theirs = wire::BatchView::parse(answer.records.value_or(ByteView{}));
+  const bool is_deleted = answer.error_code == ErrorCode::kOffsetOutOfRange;
+  if (!own_batch_) return begin();
+  if (!is_deleted && !theirs) return {Kind::kBackOff, -1, reason_};
+  const auto ours = wire::BatchView::parse(*own_batch_);
+  narrow_search(is_deleted ||
+                may_be_the_same(*ours, *theirs, partition_.log().config().inflated_limit).value_or(false));
+  return begin();
 }
 
 FetchAction MirrorPartition::begin() const {
@@ -95,38 +129,48 @@ FetchAction MirrorPartition::begin() const {
       if (log.end_offset() == 0) return {Kind::kAskOffsets, -1, {}};
       return {Kind::kReadOwn, log.end_offset() - 1, {}};
     case MirrorState::kChecking:
+      return truncation_.is_suspected() ? FetchAction{Kind::kAskOffsets, -1, {}} : FetchAction{};
     case MirrorState::kMirroring:
       return {};
     case MirrorState::kFailed:
-      return {Kind::kStop, -1, reason_};
+      if (!search_ || search_->is_done()) return {Kind::kStop, -1, reason_};
+      return own_batch_ ? FetchAction{} : FetchAction{Kind::kReadOwn, shifts().here(search_->next()), {}};
   }
   return {};
 }
 
 void MirrorPartition::on_own_batch(std::optional<std::vector<uint8_t>> batch) {
-  if (state_ != MirrorState::kInit) return;
+  const bool searches = search_ && !search_->is_done() && !own_batch_;
+  if (state_ != MirrorState::kInit && !searches) return;
   if (batch) {
     const Offset here = wire::BatchView::parse(*batch)->base_offset(), there = shifts().there(here);
     wire::stamp_base_offset(*batch, there);
     if (shifts().here(there) == here) own_batch_ = std::move(batch);  // else only a lost source had it
   }
-  enter(own_batch_ ? MirrorState::kChecking : MirrorState::kMirroring);
+  if (!searches) return enter(own_batch_ ? MirrorState::kChecking : MirrorState::kMirroring);
+  if (!own_batch_) {
+    search_->low = search_->next() + 1;
+  } else if (wire::BatchView::parse(*own_batch_)->next_offset() > search_->high) {
+    narrow_search(false);
+  }
 }
 
 void MirrorPartition::started() { enter(MirrorState::kMirroring); }
 
 FetchPosition MirrorPartition::position() const {
-  if (state_ == MirrorState::kChecking)
-    return {wire::BatchView::parse(*own_batch_)->last_offset(), kNoLeaderEpoch, leader_, -1};
+  if (own_batch_) return {wire::BatchView::parse(*own_batch_)->last_offset(), kNoLeaderEpoch, leader_, -1};
   return {next(), source_epoch_, leader_, -1};
 }
 
 FetchAction MirrorPartition::on_answer(const Answer& answer) {
+  if (state_ == MirrorState::kFailed) return search(answer);
+  if (state_ == MirrorState::kInit && partition_.log().end_offset() > 0) return begin();
   if (answer.error_code != ErrorCode::kNone) return refused(answer);
   if (answer.diverging_epoch.end_offset >= 0)
     return diverge(
         fmt::format("the source's log was truncated: its epoch {} ends at offset {}, but was copied up to {}",
-                    answer.diverging_epoch.epoch, answer.diverging_epoch.end_offset, copied_end()));
+                    answer.diverging_epoch.epoch, answer.diverging_epoch.end_offset, copied_end()),
+        answer.diverging_epoch.end_offset);
   note_source_end(answer.high_watermark);
   return state_ == MirrorState::kChecking ? check(answer) : take(answer);
 }
@@ -180,7 +224,7 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
     std::string why = fmt::format(
         "the source's log ends at offset {}, but was copied up to {}: it was truncated or created again", end,
         here);
-    return is_cut ? diverge(std::move(why)) : FetchAction{Kind::kBackOff, -1, std::move(why)};
+    return is_cut ? diverge(std::move(why), end) : FetchAction{Kind::kBackOff, -1, std::move(why)};
   }
   note_source_end(end);
   if (state_ == MirrorState::kInit && partition_.log().end_offset() == 0)
@@ -256,9 +300,11 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   const auto same = may_be_the_same(*ours, *theirs, partition_.log().config().inflated_limit);
   if (!same) return {Kind::kBackOff, -1, same.error().message};
   if (!*same)
-    return diverge(fmt::format(
-        "the source has other records at offset {} than were copied: it was truncated or created again",
-        ours->base_offset()));
+    return diverge(
+        fmt::format(
+            "the source has other records at offset {} than were copied: it was truncated or created again",
+            ours->base_offset()),
+        ours->base_offset());
   if (theirs->base_offset() <= ours->last_offset()) source_epoch_ = theirs->leader_epoch();
   // Without a record to compare, the source may as well have been truncated.
   const bool is_compared = theirs->base_offset() <= ours->last_offset() && theirs->record_count() > 0;

@@ -98,9 +98,28 @@ std::string Planner::fault_of_source(std::span<const ChosenTopic> topics) {
         "the source is cluster {}, but the link copies from cluster {}; restore its topics there, or set the "
         "link's cluster_id to change over",
         source_.cluster_id, known);
+  if (std::string fault = fault_of_incarnation(); !fault.empty()) return fault;
   if (!source_.cluster_id.empty() && noted != aim + source_.cluster_id)
     plan_.notes.emplace(key, aim + source_.cluster_id);
   return {};
+}
+
+// A source that cannot reach its archive, or has none, does not know that it should be held.
+std::string Planner::fault_of_incarnation() {
+  if (!source_.hold) return {};
+  const std::string key = std::string(kSeenIncarnationPrefix) + link_.name, noted = setting(key);
+  const std::string cluster = source_.cluster_id + " ";
+  const std::string seen = noted.starts_with(cluster) ? noted.substr(cluster.size()) : "";
+  if (source_.incarnation > seen) plan_.notes.emplace(key, cluster + source_.incarnation);
+  if (source_.incarnation >= seen) return {};
+  plan_.is_held = true;
+  const std::string_view cause =
+      source_.incarnation.empty()
+          ? "has started empty and without its archive; give it the archive's settings, and recover it"
+          : "is a cluster that another one has replaced; stop it, or point the link to its successor";
+  return fmt::format(
+      "the source {}. To copy from it as it is, run 'tributary config unset --broker-defaults {}' here",
+      cause, key);
 }
 
 void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {

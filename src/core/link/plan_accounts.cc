@@ -78,8 +78,11 @@ void Planner::open_account(const PlannedTopic& planned) {
 
 // Whoever has deleted the target wants it filled with what the source has now.
 void Planner::bind_account(Account& account, const PlannedTopic& planned, const control::TopicImage& topic) {
+  const MirrorTopic* record = here_.mirrors.find(topic.name);
+  const bool is_restored_mirror = record != nullptr && record->is_restored &&
+                                  record->predecessor.ends_with("/" + account.into_id.to_string());
   const bool is_other_target =
-      !account.into_id.is_zero() && account.into_id != topic.id &&
+      !account.into_id.is_zero() && account.into_id != topic.id && !is_restored_mirror &&
       std::ranges::count(lineage_here(topic), account.into_id, &Ancestor::topic_id) == 0;
   if (is_other_target) {
     const Generation& last = account.generations.back();

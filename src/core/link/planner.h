@@ -24,6 +24,7 @@ class Planner {
   bool is_own_source() const { return source_.cluster_id == here_.cluster_id; }
   std::string setting(const std::string& key) const;  // of the whole cluster; empty if there is none
   std::string fault_of_source(std::span<const ChosenTopic> topics);
+  std::string fault_of_incarnation();
   void plan_topic(const ChosenTopic& chosen, const SourceTopic& there);
   void leave_out(const PlannedTopic& planned);
   void warn_of_idle_flows(std::span<const ChosenTopic> topics);

@@ -80,6 +80,8 @@ std::optional<SourcePosition> read_source(const Wire::SourcePosition& from) {
   position.omitted = {from.lost_offsets, from.older_than,         from.older_until,
                       from.began,        read_spans(from.missed), read_spans(from.repeated)};
   position.kept_before = from.kept_before;
+  for (auto rest = std::span(from.witnesses); rest.size() >= 4; rest = rest.subspan(4))
+    position.witnesses.push_back({rest[0], LeaderEpoch{static_cast<int32_t>(rest[1])}, rest[2], rest[3]});
   return position;
 }
 
@@ -147,6 +149,11 @@ std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_
     write_spans(source.omitted.missed, out.missed);
     write_spans(source.omitted.repeated, out.repeated);
     out.kept_before = source.kept_before;
+    for (const Witness& one : source.witnesses) {
+      for (const int64_t number :
+           {one.offset, int64_t{raw(one.epoch)}, one.base_timestamp, one.max_timestamp})
+        out.witnesses.push_back(number);
+    }
   }
   wire::Writer value;
   value.write_int16(kVersion);

@@ -66,6 +66,7 @@ void PositionTable::apply(const PositionBatch& position, Offset here) {
     stream.rewind = source.rewind;
     stream.done_until = source.done_until;
     stream.omitted = source.omitted;
+    if (position.is_complete() || !source.witnesses.empty()) stream.witnesses = source.witnesses;
     stream.kept_count =
         (source.kept_before < 0 ? stream.kept_count : source.kept_before) + source.kept_count();
     stream.kept.add(source.kept, here, std::max(kMostRuns / streams_.size(), kLeastRuns));
@@ -91,6 +92,7 @@ PositionBatch PositionTable::complete() const {
       position.rewind = stream.rewind;
       position.done_until = stream.done_until;
       position.omitted = stream.omitted;
+      position.witnesses = stream.witnesses;
     }
   }
   return all;

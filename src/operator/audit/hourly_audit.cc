@@ -200,8 +200,7 @@ void FilesOfPartition::check_rest() {
   if (status.faults.empty() && !is_overdue) return;
   place_.report(Kind::kUnchecked, subject_, rest,
                 status.faults.empty()
-                    ? fmt::format("the files stand still since {}; see 'tributary archive status'",
-                                  to_rfc3339(complete))
+                    ? std::string("their files are overdue; see 'tributary archive status'")
                     : "they have no files yet, and the archive reports: " + status.faults.front().reason);
 }
 

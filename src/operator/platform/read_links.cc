@@ -5,6 +5,8 @@
 namespace tributary::platform {
 namespace {
 
+constexpr Form kFlagForm{"true|false", "write true or false"};
+
 std::set<size_t> selected_clusters(Reader& reader, const YamlNode* list, const Members& members) {
   std::set<size_t> selected;
   for (const YamlNode& name : Reader::items(list)) {
@@ -36,7 +38,10 @@ void add_link(Reader& reader, YamlNode link, const Cluster& source, Cluster& tar
   for (Declaration& field : reader.entries(&link)) {
     if (field.name == "bootstrap" || field.name == "credentials")
       reader.error(field.fields.position, field.name + " follows from the source cluster; remove it here");
-    if (field.name != "from" && field.name != "to") fields.push_back(std::move(field));
+    if (field.name == "stand_in" && reader.text(&field.fields, kFlagForm) == "true")
+      target.stands_in_for.insert(source.name);
+    if (field.name != "from" && field.name != "to" && field.name != "stand_in")
+      fields.push_back(std::move(field));
   }
   target.links.push_back({source.name, map_node(std::move(fields), link.position)});
 }

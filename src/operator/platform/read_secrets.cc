@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "stand_ins.h"
 #include "steps.h"
 #include "tributary/wire/schema_topics.h"
 
@@ -33,7 +34,7 @@ void add_link_rules(const std::string& user, const YamlNode& link, Cluster& sour
                 {"cluster", {.kind = YamlNode::Kind::kScalar, .text = "true", .plain = true}}},
                link.position));
   for (const YamlNode& group : Reader::items(field_of(link, "groups")))
-    source.acls.push_back(link_rule(user, {"describe"}, "group", group));
+    source.acls.push_back(link_rule(user, {"describe", "describe_configs"}, "group", group));
   for (const YamlNode& flow : Reader::items(field_of(link, "flows"))) {
     const YamlNode* archive = field_of(flow, "archive");
     for (const YamlNode& topic : Reader::items(field_of(flow, "topics"))) {
@@ -114,6 +115,24 @@ class SecretsReader {
     if (reverse != source.links.end()) add_failback_rules(user, *reverse, source);
   }
 
+  // The regions may have the same users, each with passwords of its own. So the names here have the region.
+  void admit_guests(const YamlNode& link, const Cluster& source, Cluster& target) {
+    for (const Declaration& user : source.users) {
+      const std::string guest = guest_name(user.name, source);
+      const std::string name = password_of(user.name, link.position) + "-of-" + source.name;
+      add(target, password_variable(guest), name, link.position).copy_of =
+          source.secret(password_variable(user.name)).path;
+      guests_[target.name].push_back({guest, user_fields(guest, link.position)});
+      std::ranges::move(guest_rules(user.name, source, link), std::back_inserter(guest_rules_[target.name]));
+    }
+  }
+
+  // Only now, because the guests of one cluster are no guests of the next.
+  void add_guests(Cluster& cluster) {
+    std::ranges::move(guests_[cluster.name], std::back_inserter(cluster.users));
+    std::ranges::move(guest_rules_[cluster.name], std::back_inserter(cluster.acls));
+  }
+
   const std::string& folder() const { return folder_; }
 
  private:
@@ -151,6 +170,8 @@ class SecretsReader {
   Position position_;
   std::string folder_, keystore_, truststore_;
   std::map<std::string, std::string> passwords_, variables_;
+  std::map<std::string, std::vector<Declaration>> guests_;  // by the cluster that admits them
+  std::map<std::string, std::vector<YamlNode>> guest_rules_;
   std::set<std::pair<std::string, std::string>> taken_;  // the variables and paths of each cluster
 };
 
@@ -181,6 +202,12 @@ void read_secrets(Reader& reader, const YamlNode& root, Description& description
   if (reader.has_errors()) return;
   description.secrets_folder = secrets.folder();
   for (Cluster& cluster : description.clusters) secrets.close(cluster);
+  for (Cluster& target : description.clusters) {
+    for (const auto& [source, link] : target.links)
+      if (target.stands_in_for.contains(source))
+        secrets.admit_guests(link, *description.find(source), target);
+  }
+  for (Cluster& cluster : description.clusters) secrets.add_guests(cluster);
   for (Cluster& target : description.clusters) {
     for (const auto& [source, link] : target.links)
       secrets.close_link(link, *std::ranges::find(description.clusters, source, &Cluster::name), target);

@@ -10,7 +10,7 @@
 namespace tributary::archive {
 namespace {
 
-constexpr SegmentObject kObject{1000, 2000, LeaderEpoch{7}, 1'700'000'000'000, 1'700'000'060'000, 0xabcdef};
+const SegmentObject kObject{1000, 2000, LeaderEpoch{7}, 1'700'000'000'000, 1'700'000'060'000, 0xabcdef};
 
 std::vector<uint8_t> batch(Offset base, int records, LeaderEpoch epoch, TimestampMs time) {
   wire::BatchOptions options;

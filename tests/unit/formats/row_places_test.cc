@@ -93,6 +93,12 @@ TEST(RowPlaces, OfAFileWithChangedBytes_AreAnErrorOrNoMoreThanItHad) {
   }
 }
 
+TEST(RowPlaces, OfAnotherProgramsParquet_AreNotGuessed) {
+  PlacedFile file = placed_file(static_cast<uint64_t>(FileFormat::kParquet), 20);
+  file.bytes.at(as_text(file.bytes).rfind("tributary version")) = 'x';
+  EXPECT_EQ(places_in(file.bytes).error().code, Errc::kUnsupported);
+}
+
 TEST(RowPlaces, ThatNeedTooMuchMemory_AreRefused) {
   constexpr uint64_t kSnappySeed = 2 * static_cast<uint64_t>(AvroCodec::kSnappy);
   for (const uint64_t seed : {kSnappySeed, kSnappySeed + 1})

@@ -29,6 +29,21 @@ TEST(Description, Cluster_HasItsKindsFieldsAndItsOwn) {
             east.secret("LINK_TO_CENTRAL_PASSWORD").path);
 }
 
+TEST(Description, StandIn_AdmitsTheUsersOfEachSourceToItsMirrors) {
+  EXPECT_THAT(files_of(kSmall, "central"), Not(HasSubstr("bidder")));
+  const std::string text =
+      edited(edited(kSmall, "    to: central\n", "    to: central\n    stand_in: true\n"), "topic: bids}",
+             "topic: '*'}, {principal: 'User:bidder', operations: read, group: bill, pattern: prefixed}");
+  const Description description = parsed(text);
+  EXPECT_EQ(description.find("central")->secret("BIDDER_US_EAST_PASSWORD").copy_of,
+            description.find("us-east")->secret("BIDDER_PASSWORD").path);
+  const std::string files = files_of(text, "central");
+  EXPECT_THAT(files,
+              testing::ContainsRegex("User:bidder@us-east., topic: .us-east.orders., operations: .write"));
+  EXPECT_THAT(files, testing::ContainsRegex("User:bidder@eu-west., operations: read, group: bill, pattern"));
+  EXPECT_THAT(files, Not(HasSubstr("stand_in")));
+}
+
 // Brokers refuse their data if the id changes.
 TEST(Description, DerivedId_NeverChanges) {
   EXPECT_EQ(parsed(kSmall).find("eu-west")->id, "DVnUkRoJU07pnxA69TMmIg");

@@ -24,19 +24,48 @@ std::string name_at(std::span<const char* const> names, int8_t number) {
   return index < names.size() ? names[index] : std::to_string(number);
 }
 
-// The state of links and mirrors would be wrong for the topics of another cluster.
-bool is_of_links(std::string_view name) {
-  return name.starts_with("tributary.") && !name.starts_with("tributary.archive.");
+void add_default(const Image& image, const std::string& name, const std::string& value, json& items) {
+  const auto add = [&](const char* type) {
+    items.push_back({{"type", type}, {"name", name}, {"value", value}});
+  };
+  switch (kind_of_setting(name)) {
+    case SettingKind::kConfig:
+      return add("config");
+    case SettingKind::kState:
+      return add("state");
+    case SettingKind::kOfTopic:
+      if (!image.find_topic(name.substr(name.find('.', name.find('.') + 1) + 1))) add("state");
+      return;
+    case SettingKind::kSecret:
+      return items.push_back({{"type", "secret"}, {"name", name}});
+    case SettingKind::kOwn:
+      return;
+  }
 }
 
-// A setting that this version does not know may be a secret.
+void add_config(const Image& image, const ConfigResource& resource, const std::string& name,
+                const std::string& value, json& items) {
+  const auto add = [&](const char* type, const char* owner) {
+    items.push_back({{"type", type}, {owner, resource.name}, {"name", name}, {"value", value}});
+  };
+  switch (resource.type) {
+    case ResourceType::kBroker:
+      if (resource.name.empty()) return add_default(image, name, value, items);
+      return items.push_back({{"type", "broker_config"}, {"broker", resource.name}, {"name", name}});
+    case ResourceType::kGroup:
+      return add("group_config", "group");
+    case ResourceType::kClientMetrics:
+      return add("client_metrics", "subscription");
+    case ResourceType::kTopic:         // they are in the topic's manifest
+    case ResourceType::kBrokerLogger:  // they end with the process
+      return;
+  }
+}
+
 void add_configs(const Image& image, json& items) {
-  const ConfigMap* defaults = image.find_config(ResourceType::kBroker, "");
-  if (defaults == nullptr) return;
-  for (const auto& [name, value] : *defaults) {
-    const config::Setting* setting = config::find_setting(name);
-    if (setting != nullptr && !setting->secret() && !is_of_links(name))
-      items.push_back({{"type", "config"}, {"name", name}, {"value", value}});
+  for (const auto& [resource, configs] : image.configs()) {
+    for (const auto& [name, value] : *image.find_config(resource.type, resource.name))
+      add_config(image, resource, name, value, items);
   }
 }
 
@@ -130,8 +159,28 @@ wire::AlterUserScramCredentialsResponse add_user_keys(std::string_view descripti
   return refused;
 }
 
+SettingKind kind_of_setting(std::string_view name) {
+  constexpr std::pair<std::string_view, SettingKind> kPrefixes[] = {
+      {"tributary.link.", SettingKind::kState},      {"tributary.linked.", SettingKind::kState},
+      {"tributary.start.", SettingKind::kState},     {"tributary.rewind.", SettingKind::kState},
+      {"tributary.account.", SettingKind::kState},   {"tributary.waived.", SettingKind::kState},
+      {"tributary.hold.seen.", SettingKind::kState}, {"tributary.declared.", SettingKind::kState},
+      {"tributary.link-copy.", SettingKind::kState}, {"tributary.mirror.", SettingKind::kOfTopic},
+      {"tributary.gather.", SettingKind::kOfTopic},  {"tributary.hold.", SettingKind::kOwn},
+      {"tributary.recovery.", SettingKind::kOwn},    {"tributary.audit.", SettingKind::kOwn}};
+  for (const auto& [prefix, kind] : kPrefixes)
+    if (name.starts_with(prefix)) return kind;
+  const config::Setting* setting = config::find_setting(name);
+  return setting == nullptr || setting->secret() ? SettingKind::kSecret : SettingKind::kConfig;
+}
+
 std::string describe_settings(const Image& image) {
   json items = json::array();
+  using Token = wire::metadata::DelegationTokenRecord;
+  size_t tokens = 0;
+  for_each_kept<Token>(image, [&](const Token&) { ++tokens; });
+  items.push_back(
+      {{"type", kFormatItem}, {"version", 2}, {"features", image.features()}, {"tokens", tokens}});
   add_configs(image, items);
   add_users(image, items);
   add_quotas(image, items);

@@ -37,6 +37,14 @@ void add_platform_recover(CLI::App& platform, Session& session) {
                    "Only show what would be restored, and what is lost");
 }
 
+void add_platform_leftovers(CLI::App& platform, Session& session) {
+  CLI::App& command = *platform.add_subcommand(
+      "leftovers", "Print the records that a recovered cluster has lost, but other clusters have");
+  auto& options = bind(command, session, platform_leftovers);
+  add_platform_options(command, options, "Log in as admin with the secrets in this folder");
+  command.add_option("name", options.name, "The cluster that was recovered")->type_name("NAME")->required();
+}
+
 void add_platform_secrets(CLI::App& platform, Session& session) {
   CLI::App& command =
       *platform.add_subcommand("secrets", "Create the passwords and certificates that are missing");
@@ -85,6 +93,7 @@ void add_platform_commands(CLI::App& program, Session& session) {
   add_platform_secrets(platform, session);
   add_platform_apply(platform, session);
   add_platform_recover(platform, session);
+  add_platform_leftovers(platform, session);
   add_platform_status(platform, session);
   add_platform_verify(platform, session);
 }

@@ -53,6 +53,7 @@ Status platform_recover(Session& session, const PlatformRecoverOptions& options)
   std::list<Session> others;
   for (size_t i = 0; i < logins.size(); ++i) {
     const platform::Cluster& cluster = description.clusters[i];
+    if (&cluster != lost) recovery.others.emplace(cluster.id, cluster.name);
     const bool is_source = copies_from(*lost, cluster), is_target = copies_from(cluster, *lost);
     if (&cluster != lost && !is_source && !is_target) continue;
     Session& aimed = &cluster == lost ? session : others.emplace_back();

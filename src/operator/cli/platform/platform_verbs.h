@@ -45,4 +45,9 @@ struct PlatformVerifyOptions : PlatformOptions {
 };
 Status platform_verify(Session& session, const PlatformVerifyOptions& options);
 
+struct PlatformLeftoversOptions : PlatformOptions {
+  std::string name;  // of the cluster that was recovered
+};
+Status platform_leftovers(Session& session, const PlatformLeftoversOptions& options);
+
 }  // namespace tributary::cli

@@ -2,7 +2,7 @@
 
 #include "platform/platform_sessions.h"
 #include "platform/platform_verbs.h"
-#include "tributary/audit/audit.h"
+#include "tributary/audit/leftovers.h"
 #include "tributary/base/text.h"
 #include "tributary/ops/typed_span.h"
 #include "tributary/platform/expected.h"
@@ -55,6 +55,7 @@ void report_finding(Report& report, const audit::Finding& finding) {
                                           : fmt::format("link {} -> {}", subject.link, subject.target);
   if (!subject.topic.empty()) what += ", " + subject.topic;
   if (subject.partition >= 0) what += fmt::format("-{}", subject.partition);
+  if (!subject.into.empty() && subject.into != subject.topic) what += " into " + subject.into;
   std::string offsets;
   if (!finding.offsets.empty())
     offsets = fmt::format(" offsets {} to {}", finding.offsets.from, finding.offsets.until - 1);
@@ -63,11 +64,7 @@ void report_finding(Report& report, const audit::Finding& finding) {
                  printable(fmt::format("{}{}: {}", audit::name_of(finding.kind), offsets, finding.reason)));
 }
 
-}  // namespace
-
-Status platform_verify(Session& session, const PlatformVerifyOptions& options) {
-  TRIBUTARY_ASSIGN(const TypedSpan span, parse_typed_span(options.from, options.to, session.now()));
-  const audit::Scope scope{span.from, span.until, options.deep};
+Result<std::vector<audit::Place>> read_places(Session& session, const PlatformOptions& options) {
   TRIBUTARY_ASSIGN(const auto description, read_description(session, options));
   TRIBUTARY_ASSIGN(const auto logins, platform_logins(session, description, options.secrets));
   std::vector<audit::Place> places;
@@ -85,10 +82,33 @@ Status platform_verify(Session& session, const PlatformVerifyOptions& options) {
       for (const auto& [topic, takes_all] : topics) place.links[link].insert(topic);
     }
   }
+  return places;
+}
+
+}  // namespace
+
+Status platform_verify(Session& session, const PlatformVerifyOptions& options) {
+  TRIBUTARY_ASSIGN(const TypedSpan span, parse_typed_span(options.from, options.to, session.now()));
+  const audit::Scope scope{span.from, span.until, options.deep};
+  TRIBUTARY_ASSIGN(const auto places, read_places(session, options));
   TRIBUTARY_ASSIGN(const audit::Audit found, audit::run_audit(places, scope));
   show_audit(session.out, audit::to_json(found), scope.is_deep);
   for (const std::string& note : found.notes) session.report.note(printable(note));
   for (const audit::Finding& finding : found.findings) report_finding(session.report, finding);
+  return {};
+}
+
+Status platform_leftovers(Session& session, const PlatformLeftoversOptions& options) {
+  TRIBUTARY_ASSIGN(const auto places, read_places(session, options));
+  const auto lost = std::ranges::find(places, options.name, &audit::Place::name);
+  if (lost == places.end())
+    return fail(Errc::kInvalidArgument, fmt::format("{} has no cluster {}", options.file, options.name));
+  const auto print = [&](const std::string& topic, const ops::Record& record) -> Status {
+    session.out.print(to_json_line(topic, record));
+    return session.out.writable() ? Status{} : fail(Errc::kCancelled, "cannot write the records");
+  };
+  TRIBUTARY_ASSIGN(const int64_t count, audit::read_leftovers(places, *lost, session.report, print));
+  session.report.close_with(fmt::format("found {} records that {} has lost", count, options.name));
   return {};
 }
 

@@ -1,5 +1,8 @@
 #include "tributary/ops/archive_hold.h"
 
+#include "topics/declared_facts.h"
+#include "tributary/archive/incarnation.h"
+#include "tributary/base/random.h"
 #include "tributary/link/hold.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/links.h"
@@ -9,6 +12,12 @@ namespace {
 
 Result<std::string> read_reason_of_hold(Session& session) {
   return read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, std::string(link::kHoldKey));
+}
+
+Result<std::string> read_highest_incarnation(Session& session) {
+  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
+  return archive::highest_incarnation(
+      here.cluster_id, [&](const archive::ListRequest& request) { return list_archive(session, request); });
 }
 
 }  // namespace
@@ -21,9 +30,32 @@ Result<std::string> read_hold(Session& session) {
   }
 }
 
+Result<bool> awaits_restore(Session& session) {
+  TRIBUTARY_ASSIGN(const std::string reason, read_hold(session));
+  if (reason.empty()) return false;
+  TRIBUTARY_ASSIGN(auto settings, read_broker_defaults(session));
+  TRIBUTARY_ASSIGN(const std::string highest, read_highest_incarnation(session));
+  if (settings.contains(link::kNoHoldKey) && highest > settings[std::string(link::kIncarnationKey)])
+    return fail(Errc::kExists, "nothing is restored, because " + reason);
+  return true;
+}
+
+Result<bool> begin_hold(Session& session, const std::string& lost) {
+  return change_records(session, "the hold",
+                        {{ConfigOperation::kSet, std::string(link::kOrderedHoldKey), lost}});
+}
+
+// A hold that is not decided yet waits for the store, so that is not asked again.
 Result<bool> end_hold(Session& session, bool dry_run) {
-  return change_records(session, "the hold", {{ConfigOperation::kSet, std::string(link::kNoHoldKey), "true"}},
-                        dry_run);
+  std::vector<ConfigChange> changes{{ConfigOperation::kSet, std::string(link::kNoHoldKey), "true"},
+                                    {ConfigOperation::kDelete, std::string(link::kOrderedHoldKey), {}}};
+  TRIBUTARY_ASSIGN(const std::string reason, read_reason_of_hold(session));
+  if (!reason.starts_with(link::kUndecided)) {
+    TRIBUTARY_ASSIGN(const std::string highest, read_highest_incarnation(session));
+    changes.push_back({ConfigOperation::kSet, std::string(link::kIncarnationKey),
+                       archive::next_incarnation(highest, Random::from_system().next())});
+  }
+  return change_records(session, "the hold", changes, dry_run);
 }
 
 Json to_json(const ResumedArchive& resumed) { return {{"was_held", resumed.was_held}}; }

@@ -1,3 +1,4 @@
+#include "tributary/control/describe_settings.h"
 #include "tributary/ops/archive_verbs.h"
 #include "tributary/ops/archives.h"
 
@@ -19,6 +20,10 @@ Result<ArchivedSettings> archive_settings(Session& session, const ArchiveSetting
   TRIBUTARY_ASSIGN(const std::string cluster, archiving_cluster(session, options.cluster));
   ArchivedSettings settings;
   TRIBUTARY_ASSIGN(settings.items, read_archived_settings(session, cluster));
+  // Nobody has set these.
+  std::erase_if(settings.items.get_ref<Json::array_t&>(), [](const Json& item) {
+    return text_in(item, "type") == control::kFormatItem || text_in(item, "type") == "state";
+  });
   return settings;
 }
 

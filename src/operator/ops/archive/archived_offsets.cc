@@ -12,7 +12,8 @@ constexpr int16_t kOffsetCommitKeys = 1;  // of higher types are the groups' mem
 
 }  // namespace
 
-void ArchivedOffsets::begin_log() {
+void ArchivedOffsets::begin_log(TimestampMs complete_ms) {
+  complete_ms_ = complete_ms;
   newest_.clear();
   open_.clear();
 }
@@ -56,7 +57,8 @@ std::optional<ArchivedOffsets::Change> ArchivedOffsets::read(const wire::BatchVi
 void ArchivedOffsets::end_transaction(const wire::BatchView& batch, const wire::RecordView& marker) {
   const auto changes = open_.extract(raw(batch.producer_id()));
   if (!changes || !marker.key || wire::parse_control_key(*marker.key) != wire::ControlType::kCommit) return;
-  for (const Change& change : changes.mapped()) apply(change);
+  for (const Change& change : changes.mapped())
+    batch.max_timestamp() > complete_ms_ ? void(withheld_.insert(change.group)) : apply(change);
 }
 
 void ArchivedOffsets::apply(const Change& change) {

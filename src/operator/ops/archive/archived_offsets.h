@@ -1,6 +1,7 @@
 // The positions of consumer groups, from the records of __consumer_offsets.
 #pragma once
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,13 +23,15 @@ class ArchivedOffsets {
   using Commits = std::map<Uuid, Commit>;
   using Group = std::map<PartitionId, Commits>;
 
-  // The next batches are of another, later __consumer_offsets.
-  void begin_log();
+  // The next batches are of another, later __consumer_offsets. Transactions that commit after `complete_ms`
+  // do not count, because the records that they have written may be lost.
+  void begin_log(TimestampMs complete_ms = INT64_MAX);
   // Takes the next batch of a partition, or an earlier one again. What was committed in a transaction counts
   // once the transaction has been committed. A tombstone counts unless the deletion of a topic has caused it.
   Status take(const wire::BatchView& batch);
 
   const std::map<std::string, Group>& groups() const { return groups_; }
+  const std::set<std::string>& withheld() const { return withheld_; }  // groups with such transactions
 
  private:
   struct Change {
@@ -48,6 +51,8 @@ class ArchivedOffsets {
   void apply(const Change& change);
 
   std::map<std::string, Group> groups_;
+  std::set<std::string> withheld_;
+  TimestampMs complete_ms_ = INT64_MAX;
   // Of two commits the one that was written later counts, whenever their transactions ended.
   std::map<std::pair<std::string, PartitionId>, Newest> newest_;
   std::map<int64_t, std::vector<Change>> open_;  // by producer

@@ -66,10 +66,12 @@ void add_finding(const reports::SpanFinding& found, ArchivedTopic& topic) {
 Status inspect_span(Session& session, const ArchiveSource& source, ArchivedTopic& topic) {
   while (std::ssize(topic.ends) < topic.partitions) {
     const size_t first = topic.ends.size();
-    TRIBUTARY_ASSIGN(const auto items,
-                     read_archive_contents<reports::SpanFinding>(
-                         session, fmt::format("{}/{}/{}/{}/{}/{}/{}", source.cluster, topic.name, topic.id,
-                                              first, topic.partitions, source.from, source.until)));
+    TRIBUTARY_ASSIGN(
+        const auto items,
+        read_archive_contents<reports::SpanFinding>(
+            session,
+            fmt::format("{}/{}/{}/{}/{}/{}/{}", source.cluster, topic.name, topic.id, first, topic.partitions,
+                        source.lost_ms > 0 ? reports::kFromLogStart : source.from, source.until)));
     for (const auto& item : items) add_finding(item, topic);
     if (topic.ends.size() > first) continue;
     topic.ends.clear();
@@ -115,7 +117,8 @@ Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource&
                       chosen->has_manifest,
                       chosen->configs,
                       chosen->record,
-                      chosen->layout};
+                      chosen->layout,
+                      chosen->replicas};
   if (source.names_namesakes) note_others(session, name, found, topic.id);
   if (!chosen->unfinished_copy_of.empty())
     session.report.failure(

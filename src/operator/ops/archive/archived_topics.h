@@ -13,6 +13,10 @@ struct ArchiveSource {
   std::string cluster;
   TimestampMs from = 0, until = INT64_MAX;
   bool names_namesakes = true;  // false: the caller knows them, and has chosen among them
+  // The next three are of a recovery. It restores only what the logs had at the time of the loss.
+  TimestampMs lost_ms = 0;
+  TimestampMs complete_ms = INT64_MAX;  // the archive has all transactions that committed until then
+  bool has_group_configs = false;
 
   bool has_span() const { return from > 0 || until < INT64_MAX; }
 };
@@ -26,6 +30,7 @@ struct ArchivedTopic {
   bool has_settings = true;
   std::map<std::string, std::string> configs = {};
   std::string record = {}, layout = {};  // see archive::TopicManifest
+  int32_t replicas = 0;                  // 0: not known
 
   // What the span has. Older brokers do not tell; `ends` is then empty.
   std::vector<Offset> ends = {};            // by partition

@@ -75,7 +75,7 @@ Status add_copied_offsets(const Neighbour& target, const RecoverOptions& options
   for (const std::string& name : gathered) {
     TRIBUTARY_ASSIGN(const GatheredEnds ends, find_gathered_ends(target.session->cluster(), name));
     for (const auto& [source, end] : ends) {
-      if (source.cluster_id == lost)
+      if (source.cluster_id == lost || source.cluster_id == options.id)
         known.push_back(
             {{source.topic, source.partition}, source.topic_id.to_string(), {target.name, name, end}});
     }

@@ -15,6 +15,7 @@
 #include "tributary/archive/offsets_copy.h"
 #include "tributary/base/crc32c.h"
 #include "tributary/base/name_patterns.h"
+#include "tributary/base/time_text.h"
 #include "tributary/link/hold.h"
 #include "tributary/link/lineage.h"
 #include "tributary/link/mirror_topic.h"
@@ -92,7 +93,8 @@ class GroupRestorer {
  public:
   GroupRestorer(Session& session, GroupTopics topics) : session_(session), topics_(std::move(topics)) {}
 
-  Status restore(const ReadOffsets& read, const std::function<bool(const std::string&)>& is_wanted) {
+  Status restore(const ReadOffsets& read, const std::function<bool(const std::string&)>& is_wanted,
+                 bool have_configs = false) {
     ArchivedStarts::TopicNames names;
     for (const auto& [name, topic] : topics_)
       for (const link::Ancestor& one : topic.lineage) names[one.topic_id] = name;
@@ -100,9 +102,10 @@ class GroupRestorer {
       if (is_wanted(group)) TRIBUTARY_TRY(restore_group(group, OffsetKind::kCommitted, archived));
     for (const auto& [group, archived] : read.starts.groups(std::move(names)))
       if (is_wanted(group)) TRIBUTARY_TRY(restore_group(group, OffsetKind::kShareStart, archived));
-    if (!share_groups_.empty())
+    if (!share_groups_.empty() && !have_configs)
       session_.report.note(fmt::format(
-          "the archive has no configs of share groups. Without its topic for dead letters, a group skips the "
+          "the configs of share groups are not restored. Without its topic for dead letters, a group skips "
+          "the "
           "records that fail. So check these with 'config list --group' before you start their members: {}",
           fmt::join(share_groups_, ", ")));
     return {};
@@ -297,7 +300,7 @@ Json to_json(const RestoredOffset& restored) {
 }
 
 Status restore_groups(Session& session, const ArchiveSource& source, std::span<const RestoreOrder> orders) {
-  OffsetLogs logs{.clusters = {source.cluster}, .is_patient = true};
+  OffsetLogs logs{.clusters = {source.cluster}, .is_patient = true, .complete_ms = source.complete_ms};
   std::vector<std::string> names;
   for (const RestoreOrder& order : orders) {
     if (order.into != order.archived.name) continue;
@@ -315,7 +318,13 @@ Status restore_groups(Session& session, const ArchiveSource& source, std::span<c
   if (!read) return fail(Errc::kUnsupported, "cannot read the offsets of consumer groups");
   if (read->has_gaps) session.report.note("because of the gaps, groups may lack offsets or have older ones");
   GroupRestorer restorer(session, std::move(topics));
-  TRIBUTARY_TRY(restorer.restore(*read, [](const std::string&) { return true; }));
+  TRIBUTARY_TRY(restorer.restore(*read, [](const std::string&) { return true; }, source.has_group_configs));
+  if (const auto& withheld = read->offsets.withheld(); !withheld.empty())
+    session.report.failure(
+        fmt::format("transactions in doubt of the groups {}", fmt::join(withheld, ", ")),
+        fmt::format("the archive may lack what they wrote after {}, so the groups get their offsets of that "
+                    "time. Their jobs skip no input, but may process some a second time",
+                    to_rfc3339(source.complete_ms)));
   if (const auto& ahead = restorer.left_out.groups_ahead; !ahead.empty())
     session.report.note(fmt::format(
         "these groups keep the later offsets that they have committed here: {}. If their consumers ran "

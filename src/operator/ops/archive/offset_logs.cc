@@ -15,15 +15,16 @@ namespace {
 struct OffsetsTopic {
   std::string_view name;
   std::chrono::milliseconds span;  // has all offsets that count
-  void (*begin_log)(ReadOffsets&);
+  void (*begin_log)(ReadOffsets&, TimestampMs complete_ms);
   Status (*take)(ReadOffsets&, const wire::BatchView&);
 };
 constexpr OffsetsTopic kOffsetsTopics[] = {
-    {kGroupOffsetsTopic, std::chrono::days(7), [](ReadOffsets& read) { read.offsets.begin_log(); },
+    {kGroupOffsetsTopic, std::chrono::days(7),
+     [](ReadOffsets& read, TimestampMs complete_ms) { read.offsets.begin_log(complete_ms); },
      [](ReadOffsets& read, const wire::BatchView& batch) {
        return read.offsets.take(batch).and_then([&] { return read.starts.take_groups(batch); });
      }},
-    {control::kShareStateTopic, 6 * archive::kShareStateRefresh, [](ReadOffsets&) {},
+    {control::kShareStateTopic, 6 * archive::kShareStateRefresh, [](ReadOffsets&, TimestampMs) {},
      [](ReadOffsets& read, const wire::BatchView& batch) { return read.starts.take_states(batch); }}};
 
 Status read_offsets_topic(Cluster& cluster, const OffsetsTopic& kind, const Metadata& log, TimestampMs since,
@@ -106,7 +107,7 @@ Result<bool> read_logs_of(Session& session, const OffsetLogs& logs, const Offset
                      read_archive_contents<StoredTopic>(session, fmt::format("{}/{}", cluster, name)));
     for (const StoredTopic& log : found) {
       read.is_archived = true;
-      kind.begin_log(read);
+      kind.begin_log(read, logs.complete_ms);
       last_id = log.id;
       TRIBUTARY_ASSIGN(const bool is_read, read_archived_log(session, logs, kind, cluster, log, read));
       if (!is_read) return false;
@@ -116,7 +117,7 @@ Result<bool> read_logs_of(Session& session, const OffsetLogs& logs, const Offset
   TRIBUTARY_ASSIGN(const Metadata own, session.cluster().metadata(std::vector{name}));
   const TopicInfo* topic = own.find(name);
   if (topic == nullptr || topic->error != wire::ErrorCode::kNone) return true;
-  if (topic->id.to_string() != last_id) kind.begin_log(read);
+  if (topic->id.to_string() != last_id) kind.begin_log(read, INT64_MAX);
   TRIBUTARY_TRY(read_offsets_topic(session.cluster(), kind, own, logs.since.value_or(0), read));
   return true;
 }

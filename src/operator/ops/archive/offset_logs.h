@@ -13,8 +13,9 @@ struct OffsetLogs {
   std::optional<TimestampMs> since =
       {};  // null: a usual span before `end`, or before the last record of a log
   TimestampMs end = INT64_MAX;
-  std::string copy = {};    // the name of the temporary topic
-  bool is_patient = false;  // waits longer than the session's timeout
+  std::string copy = {};                // the name of the temporary topic
+  bool is_patient = false;              // waits longer than the session's timeout
+  TimestampMs complete_ms = INT64_MAX;  // of the archive; see ArchivedOffsets::begin_log()
 };
 struct ReadOffsets {
   ArchivedOffsets offsets;

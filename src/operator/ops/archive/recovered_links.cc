@@ -59,6 +59,7 @@ bool is_way_back(const AwaitedLink& awaited, const LinkStatus& link) {
 // Returns why the link does not run yet; empty if it does. Only a source that has answered tells a lag.
 std::string why_not_running(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
   if (!link) return link.error().message;
+  if (link->state == "paused") return {};
   if (link->state != "running") return link->reason.empty() ? link->state : link->reason;
   if (link->partitions.empty()) return is_way_back(awaited, *link) ? "" : "it copies no partition";
   for (const LinkPartition& one : link->partitions) {
@@ -124,7 +125,8 @@ void report_missed(Session& session, const AwaitedLink& awaited, const LinkStatu
 
 }  // namespace
 
-Status await_links(Session& session, const RecoverOptions& options) {
+Result<bool> await_links(Session& session, const RecoverOptions& options) {
+  bool have_all = true;
   const Deadline end = session.cluster().deadline();
   WaitNotes notes(session.report);
   for (const AwaitedLink& awaited : links_around(session, options)) {
@@ -137,7 +139,14 @@ Status await_links(Session& session, const RecoverOptions& options) {
     }
     if (!link && link.error().code == Errc::kCancelled) return tl::unexpected(link.error());
     if (link && awaited.target == &session) report_missed(session, awaited, *link);
-    if (why.empty()) {
+    if (awaited.target == &session)
+      have_all &=
+          why.empty() && link->state == "running" && link->reason.empty() &&
+          std::ranges::count(link->partitions, 0, &LinkPartition::lost) == std::ssize(link->partitions);
+    if (why.empty() && link->state == "paused") {
+      session.report.note(fmt::format("the {} is paused; 'tributary link resume {}' in {} lets it go on",
+                                      awaited.subject(), awaited.from, awaited.to));
+    } else if (why.empty()) {
       session.report.note(
           fmt::format("the {} runs{}", awaited.subject(),
                       link->partitions.empty() ? ", and copies nothing until a failback" : ""));
@@ -145,7 +154,7 @@ Status await_links(Session& session, const RecoverOptions& options) {
       session.report.failure(awaited.subject(), fmt::format("{}. {}", why, way_out(awaited, link)));
     }
   }
-  return {};
+  return have_all;
 }
 
 }  // namespace tributary::ops

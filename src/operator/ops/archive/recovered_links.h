@@ -6,6 +6,7 @@ namespace tributary::ops {
 
 // Returns when each link runs, or has stood still for the session's timeout. Reports those, and the records
 // that the cluster's sources no longer have.
-Status await_links(Session& session, const RecoverOptions& options);
+// Returns whether the links into the cluster run, and miss nothing.
+Result<bool> await_links(Session& session, const RecoverOptions& options);
 
 }  // namespace tributary::ops

@@ -4,12 +4,16 @@
 
 #include <algorithm>
 
-#include "archive/copied_offsets.h"
+#include "archive/last_state.h"
+#include "archive/loss_report.h"
+#include "archive/offset_logs.h"
 #include "archive/recovered_links.h"
+#include "archive/recovery_orders.h"
 #include "archive/restore.h"
-#include "archive/set_aside.h"
 #include "tributary/base/time_text.h"
+#include "tributary/link/hold.h"
 #include "tributary/ops/archive_hold.h"
+#include "tributary/ops/configs.h"
 
 namespace tributary::ops {
 namespace {
@@ -19,6 +23,12 @@ struct LostTopics {
   TopicChoice to_restore;
   TopicChoice restored;  // by an earlier command
   std::vector<std::string> deleted;
+
+  std::vector<std::string> names() const {
+    std::vector<std::string> all;
+    for (const auto& [name, id] : to_restore) all.push_back(name);
+    return all;
+  }
 };
 
 // `found` has the topics of one name, the oldest first. Those before a deleted one were gone by then, too.
@@ -68,16 +78,48 @@ Result<LostTopics> find_lost_topics(Session& session, const std::string& cluster
   return topics;
 }
 
-// Returns whether an earlier command has restored everything. Only the wait for the links may be left then.
-Result<bool> is_recovered(Session& session, const RecoverOptions& options, const std::string& cluster,
-                          const LostTopics& topics) {
-  if (cluster != options.id) return false;
-  TRIBUTARY_ASSIGN(const std::string hold, read_hold(session));
-  std::vector<std::string> names;
-  for (const auto& [name, id] : topics.to_restore) names.push_back(name);
-  TRIBUTARY_ASSIGN(const auto aside, find_set_aside(session, names));
-  if (!hold.empty() || !aside.empty()) return false;
-  if (!topics.restored.empty()) return true;
+// The records of another cluster would be copied to all neighbours a second time.
+Status check_lost_id(Session& session, const RecoverOptions& options, const std::string& cluster,
+                     bool is_held) {
+  if (const auto other = options.others.find(cluster); other != options.others.end())
+    return fail(Errc::kInvalidArgument,
+                fmt::format("{} is the id of {} in the description; --cluster takes an id that {} had before",
+                            cluster, other->second, options.name));
+  TRIBUTARY_TRY(check_archiving_cluster(session, cluster));
+  if (!is_held) return {};
+  TRIBUTARY_ASSIGN(const std::string ordered,
+                   read_config(session.cluster(), {ConfigResource::Type::kBroker, ""},
+                               std::string(link::kOrderedHoldKey)));
+  if (cluster == (ordered.empty() ? options.id : ordered)) return {};
+  return fail(
+      Errc::kInvalidArgument,
+      ordered.empty()
+          ? fmt::format("the archive has a lost cluster with the id of {}; leave out --cluster, or take "
+                        "the topics of {} with 'tributary restore --all --cluster'",
+                        options.name, cluster)
+          : fmt::format("a recovery of {0} has begun here; go on with --cluster={0}, or give it up "
+                        "with 'tributary archive resume'",
+                        ordered));
+}
+
+enum class RecoveryStage {
+  kNotHeld,  // the cluster has another id, so nothing has held it yet
+  kHeld,
+  kClosed,  // the hold has ended, but some records are not back yet
+  kDone,    // only the wait for the links may be left
+};
+
+Result<RecoveryStage> stage_of(Session& session, const RecoverOptions& options, const std::string& cluster,
+                               const LostTopics& topics, bool is_held) {
+  if (is_held) return RecoveryStage::kHeld;
+  TRIBUTARY_ASSIGN(const auto closed, find_closed(session, topics.names()));
+  if (!closed.empty()) return RecoveryStage::kClosed;
+  TRIBUTARY_ASSIGN(const auto earlier, read_loss_report(session));
+  const bool is_all_restored = topics.restored.size() == topics.to_restore.size();
+  if (earlier && earlier->cluster == cluster) return RecoveryStage::kDone;
+  if (cluster != options.id)
+    return is_all_restored && !topics.restored.empty() ? RecoveryStage::kDone : RecoveryStage::kNotHeld;
+  if (!topics.restored.empty()) return RecoveryStage::kDone;
   return fail(
       Errc::kNotFound,
       fmt::format("{} has nothing to recover: it is not held, so it has not started empty, or 'archive "
@@ -86,87 +128,73 @@ Result<bool> is_recovered(Session& session, const RecoverOptions& options, const
                   options.name));
 }
 
-// Links that have gone on no longer tell where they were.
-Result<CopiedOffsets> find_copied(Session& session, const RecoverOptions& options, const LostTopics& topics,
-                                  bool may_have_gone_on) {
-  std::vector<std::string> names = options.declared_topics;
-  for (const auto& [name, id] : topics.to_restore) names.push_back(name);
-  if (!may_have_gone_on) return read_copied_offsets(session, options, names);
-  CopiedOffsets unknown;
+// Sets the times of `source`.
+Status find_time_of_loss(Session& session, const LostTopics& topics, ArchiveSource& source) {
+  TRIBUTARY_ASSIGN(const auto state, ask_archive(session, reports::kLastState, {source.cluster}));
+  TRIBUTARY_ASSIGN(
+      const auto offsets,
+      read_archive_contents<StoredTopic>(session, fmt::format("{}/{}", source.cluster, kGroupOffsetsTopic)));
+  source.lost_ms = state.written_ms > 0 ? std::min(state.written_ms, session.now()) : session.now();
+  std::set<std::string> ids;
+  for (const auto& [name, id] : topics.to_restore) ids.insert(id);
+  if (!offsets.empty()) ids.insert(offsets.back().id);
+  for (const reports::CompleteTopic& one : state.items)
+    if (ids.contains(one.topic_id.to_string())) source.complete_ms = std::min(source.complete_ms, one.until);
+  return {};
+}
+
+// Only a link that was pointed to the new id has read a cluster that was not held.
+Status report_early_copies(Session& session, const LostTopics& topics, const CopiedOffsets& copied) {
+  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::nullopt));
+  for (const CopiedOffset& one : copied.known) {
+    const TopicInfo* topic = here.find(one.source.first);
+    const auto is_it = [&](const auto& choice) { return choice.first == one.source.first; };
+    if (topic == nullptr || topic->id.to_string() != one.source_id || one.copy.end <= 0 ||
+        std::ranges::none_of(topics.to_restore, is_it) || std::ranges::any_of(topics.restored, is_it))
+      continue;
+    session.report.failure(
+        fmt::format("{} partition {}", one.source.first, one.source.second),
+        fmt::format("{}/{} has already gathered the first {} offsets that were written since the loss, and "
+                    "gets those records a second time",
+                    one.copy.cluster, one.copy.topic, *one.copy.end));
+  }
+  return {};
+}
+
+// To be called while the cluster is held. Then its neighbours still tell how far they had come.
+Result<LossReport> begin_recovery(Session& session, const RecoverOptions& options, const LostTopics& topics,
+                                  ArchiveSource& source) {
+  TRIBUTARY_TRY(find_time_of_loss(session, topics, source));
+  std::vector<std::string> names = topics.names();
+  names.insert(names.end(), options.declared_topics.begin(), options.declared_topics.end());
+  LossReport losses{source.cluster, source.complete_ms};
+  TRIBUTARY_ASSIGN(losses.copied, read_copied_offsets(session, options, names));
+  TRIBUTARY_TRY(report_early_copies(session, topics, losses.copied));
+  if (!options.dry_run) TRIBUTARY_TRY(store_loss_report(session, losses));
+  auto items = read_archived_settings(session, source.cluster);
+  if (!items) return losses;  // the restore reports that
+  const LastState state{options, source.cluster, std::move(*items), topics.deleted};
+  source.has_group_configs = state.is_whole();
+  TRIBUTARY_TRY(restore_last_state(session, state));
+  return losses;
+}
+
+Result<LossReport> recall_losses(Session& session, const RecoverOptions& options, ArchiveSource& source) {
+  TRIBUTARY_ASSIGN(auto stored, read_loss_report(session));
+  LossReport losses{source.cluster};
   for (const Neighbour& other : options.neighbours)
-    if (other.is_target) unknown.silent.push_back(other.name);
-  return unknown;
+    if (other.is_target) losses.copied.silent.push_back(other.name);
+  if (stored && stored->cluster == source.cluster) losses = std::move(*stored);
+  source.lost_ms = session.now();
+  source.complete_ms = losses.complete_ms;
+  return losses;
 }
 
-bool is_copy_of(const CopiedOffset& one, const RestoredTopic& topic) {
-  return one.source.first == topic.name && (one.source_id.empty() || one.source_id == topic.source_topic_id);
-}
-
-// Other clusters may know of partitions that were added after the last upload.
-size_t lost_partitions(const RestoredTopic& topic, const CopiedOffsets& copied) {
-  size_t count = topic.ends.size();
-  for (const CopiedOffset& one : copied.known)
-    if (is_copy_of(one, topic)) count = std::max(count, static_cast<size_t>(one.source.second) + 1);
-  return count;
-}
-
-std::vector<RecoveredPartition> recovered_partitions(const std::vector<RestoredTopic>& topics,
-                                                     const CopiedOffsets& copied) {
-  std::multimap<PartitionId, const CopiedOffset*> copies;
-  for (const CopiedOffset& one : copied.known) copies.emplace(one.source, &one);
-  std::vector<RecoveredPartition> partitions;
-  for (const RestoredTopic& topic : topics) {
-    std::vector<ArchivedEnd> ends = topic.ends;
-    ends.resize(lost_partitions(topic, copied));
-    for (size_t i = 0; i < ends.size(); ++i) {
-      RecoveredPartition partition{{topic.name, static_cast<int32_t>(i)}, ends[i], {}};
-      for (auto [at, end] = copies.equal_range(partition.id); at != end; ++at) {
-        const CopiedOffset& one = *at->second;
-        if (is_copy_of(one, topic) && one.copy.end.value_or(INT64_MAX) > partition.archived.offset)
-          partition.copies.push_back(one.copy);
-      }
-      for (const std::string& cluster : copied.silent)
-        partition.copies.push_back({cluster, "", std::nullopt});
-      partitions.push_back(std::move(partition));
-    }
-  }
-  return partitions;
-}
-
-std::vector<std::string> unarchived_topics(const RecoverOptions& options, const CopiedOffsets& copied,
-                                           const LostTopics& topics) {
-  std::set names(options.declared_topics.begin(), options.declared_topics.end());
-  for (const CopiedOffset& one : copied.known) names.insert(one.source.first);
-  for (const auto& [name, id] : topics.to_restore) names.erase(name);
-  for (const std::string& name : topics.deleted) names.erase(name);
-  return {names.begin(), names.end()};
-}
-
-void note_losses(Report& report, const Recovery& recovery, const CopiedOffsets& copied) {
-  report.note(
-      "the archive has nothing of a partition from its END-OFFSET on. Later records are lost, unless another "
-      "cluster has copied them, or a link brings them again");
-  if (std::ranges::any_of(recovery.partitions, [](const auto& one) { return !one.copies.empty(); }))
-    report.note(
-        "consumer groups of this cluster never get the records that only another cluster has "
-        "(COPIED-BEYOND-THAT), and their copied offsets pass them. Process those records there");
-  for (const RestoredTopic& topic : recovery.topics) {
-    if (const size_t count = lost_partitions(topic, copied); count > topic.ends.size())
-      report.note(fmt::format(
-          "{0} had {1} partitions, but the archive knows only {2}. If the topic lacks the others now, "
-          "'tributary topic add-partitions {0} -p {1}' adds them, empty",
-          topic.name, count, topic.ends.size()));
-  }
-  if (!recovery.unarchived_topics.empty())
-    report.note(fmt::format("the archive has nothing of these topics, so they begin empty: {}",
-                            fmt::join(recovery.unarchived_topics, ", ")));
-  if (!recovery.deleted_topics.empty())
-    report.note(fmt::format(
-        "these topics had been deleted, and do not come back: {}. 'tributary restore TOPIC' brings one back",
-        fmt::join(recovery.deleted_topics, ", ")));
-  report.note(
-      "the archive has no links. Those of the description are back; repeat what you had done to links at run "
-      "time, such as 'link create', 'alter', 'pause' or 'delete'");
+Status hold_cluster(Session& session, const RecoverOptions& options, const std::string& lost) {
+  if (options.dry_run) return session.report.note("the cluster would be held during the recovery"), Status{};
+  TRIBUTARY_ASSIGN(const bool is_ordered, begin_hold(session, lost));
+  return is_ordered ? Status{}
+                    : fail(Errc::kBusy, "nothing is recovered, because the cluster cannot be held");
 }
 
 }  // namespace
@@ -200,26 +228,31 @@ Result<Recovery> recover(Session& session, const RecoverOptions& options) {
                 fmt::format("the cluster at the address of {} has the id {}, but the description "
                             "says {}; deploy the rendered files",
                             options.name, here.cluster_id, options.id));
-  const ArchiveSource source{.cluster = options.cluster.empty() ? options.id : options.cluster,
-                             .names_namesakes = false};
-  TRIBUTARY_TRY(check_archiving_cluster(session, source.cluster));
+  ArchiveSource source{.cluster = options.cluster.empty() ? options.id : options.cluster,
+                       .names_namesakes = false};
+  TRIBUTARY_TRY(check_brokers_take_orders(session));
+  TRIBUTARY_ASSIGN(const bool was_held, awaits_restore(session));
+  TRIBUTARY_TRY(check_lost_id(session, options, source.cluster, was_held));
   TRIBUTARY_ASSIGN(const LostTopics topics, find_lost_topics(session, source.cluster));
-  TRIBUTARY_ASSIGN(const bool is_done, is_recovered(session, options, source.cluster, topics));
-  const bool may_have_gone_on = is_done || (source.cluster != options.id && !topics.restored.empty());
-  TRIBUTARY_ASSIGN(const CopiedOffsets copied, find_copied(session, options, topics, may_have_gone_on));
+  TRIBUTARY_ASSIGN(const RecoveryStage stage, stage_of(session, options, source.cluster, topics, was_held));
+  if (stage == RecoveryStage::kNotHeld) TRIBUTARY_TRY(hold_cluster(session, options, source.cluster));
+  const bool is_held = stage <= RecoveryStage::kHeld, is_done = stage == RecoveryStage::kDone;
+  TRIBUTARY_ASSIGN(const LossReport losses, is_held ? begin_recovery(session, options, topics, source)
+                                                    : recall_losses(session, options, source));
   Recovery recovery{.cluster = source.cluster, .deleted_topics = topics.deleted};
   RestoreOptions all;
-  all.all = all.wait = true;
+  all.all = all.wait = all.is_recovery = true;
   all.dry_run = options.dry_run;
   if (is_done) session.report.note("an earlier command has restored this cluster");
-  TRIBUTARY_ASSIGN(recovery.topics, is_done ? recall_restores(session, source, topics.restored)
-                                            : restore_chosen(session, all, source, topics.to_restore));
+  TRIBUTARY_ASSIGN(recovery.topics, is_done
+                                        ? recall_restores(session, source, topics.restored)
+                                        : restore_chosen(session, all, source, topics.to_restore, is_held));
   session.report.pass_footnotes();
-  if (!options.dry_run) TRIBUTARY_TRY(await_links(session, options));
-  recovery.partitions = recovered_partitions(recovery.topics, copied);
-  recovery.unarchived_topics = unarchived_topics(options, copied, topics);
-  session.report.begin_footnotes();
-  note_losses(session.report, recovery, copied);
+  if (!options.dry_run) {
+    TRIBUTARY_ASSIGN(const bool links_have_all, await_links(session, options));
+    TRIBUTARY_TRY(settle_kept_records(session, links_have_all));
+  }
+  conclude_recovery(session.report, options, losses, recovery);
   return recovery;
 }
 

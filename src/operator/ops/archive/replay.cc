@@ -193,6 +193,23 @@ std::string exactly(const std::string& topic) {
   return expression;
 }
 
+std::string json_of_replay(const ReplayOptions& options, const ReplayPlan& plan) {
+  link::LinkDefinition link;
+  link.cluster_id = plan.source.cluster_id;
+  for (const BrokerInfo& broker : plan.source.brokers) link.bootstrap.push_back(broker.address.to_string());
+  link::FlowDefinition& flow = link.flows.emplace_back();
+  flow.name = "0";
+  flow.topics = {exactly(plan.topic)};
+  flow.mode = link::FlowMode::kGather;
+  flow.into = plan.into;
+  flow.filter = options.filter;
+  flow.timestamps = options.keep_timestamps ? link::Timestamps::kKeep : link::Timestamps::kNow;
+  flow.lost = link::Lost::kGap;
+  flow.archive = plan.reach == Reach::kWholeArchive;
+  flow.replay = plan.definition;
+  return link::to_json(link);
+}
+
 Result<std::string> definition_for(const ReplayOptions& options, const ReplayPlan& plan) {
   std::string text = json_of_replay(options, plan);
   if (text.size() <= kLongestReplayDefinition) return text;
@@ -250,23 +267,6 @@ Result<bool> begin_replay(Session& session, const ReplayPlan& plan, const std::s
 }
 
 }  // namespace
-
-std::string json_of_replay(const ReplayOptions& options, const ReplayPlan& plan) {
-  link::LinkDefinition link;
-  link.cluster_id = plan.source.cluster_id;
-  for (const BrokerInfo& broker : plan.source.brokers) link.bootstrap.push_back(broker.address.to_string());
-  link::FlowDefinition& flow = link.flows.emplace_back();
-  flow.name = "0";
-  flow.topics = {exactly(plan.topic)};
-  flow.mode = link::FlowMode::kGather;
-  flow.into = plan.into;
-  flow.filter = options.filter;
-  flow.timestamps = options.keep_timestamps ? link::Timestamps::kKeep : link::Timestamps::kNow;
-  flow.lost = link::Lost::kGap;
-  flow.archive = plan.reach == Reach::kWholeArchive;
-  flow.replay = plan.definition;
-  return link::to_json(link);
-}
 
 std::vector<Gap> add_gaps(ReplayPart& part, const wire::ArchiveNotes& notes) {
   std::vector<Gap> added;

@@ -4,9 +4,6 @@
 
 namespace tributary::ops {
 
-// Returns the definition of the link.
-std::string json_of_replay(const ReplayOptions& options, const ReplayPlan& plan);
-
 // A search for a time within a gap finds the first record behind the gap. Returns the gaps that are new.
 std::vector<wire::ArchiveNotes::Gap> add_gaps(ReplayPart& part, const wire::ArchiveNotes& notes);
 

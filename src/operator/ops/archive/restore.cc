@@ -1,13 +1,13 @@
 #include "archive/restore.h"
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "archive/group_restore.h"
+#include "archive/recovery_orders.h"
 #include "archive/restore_wait.h"
 #include "archive/restored_settings.h"
-#include "archive/set_aside.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
 #include "tributary/control/topic_names.h"
@@ -82,12 +82,12 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
                                     size_t& refused) {
   std::vector<std::string> names;
   for (const auto& [topic, id] : topics) names.push_back(topic);
-  TRIBUTARY_ASSIGN(const auto aside, options.all ? find_set_aside(session, names) : std::set<std::string>{});
+  TRIBUTARY_ASSIGN(const auto closed, options.all ? find_closed(session, names) : std::set<std::string>{});
   RestoreOrders orders;
   RestoreOptions one = options;
   for (const auto& [topic, id] : topics) {
     one.topic_id = id;
-    one.sets_aside = is_held || aside.contains(topic);
+    one.sets_aside = is_held || closed.contains(topic);
     TRIBUTARY_ASSIGN(auto order, plan_restore(session, one, source, topic));
     if (!order) {
       ++refused;
@@ -96,8 +96,8 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
     const ArchivedTopic& archived = order->archived;
     report_findings(session.report, archived);
     TRIBUTARY_TRY(note_later_records(session, source, archived));
-    note_expiry(session, *order);
-    if (!archived.is_known_to_be_empty()) {
+    if (!options.is_recovery) note_expiry(session, *order);
+    if (!archived.is_known_to_be_empty() || options.is_recovery) {
       orders.push_back(std::move(*order));
     } else if (!source.has_span() && (options.all || archived.gaps.empty())) {
       session.report.note(
@@ -199,7 +199,15 @@ Result<std::vector<RestoredRecords>> count_restores(Session& session, RestoreOrd
   return counts;
 }
 
-// Clients wait while their records are aside, so those come back before the groups do.
+// A topic that cannot be restored holds up no other one. It is taken out of `orders`.
+Status await_records(Session& session, RestoreOrders& orders) {
+  RestoreOrders plain, ordered;
+  for (const RestoreOrder& order : orders) (order.sets_aside ? ordered : plain).push_back(order);
+  TRIBUTARY_ASSIGN(const auto unrestored, await_orders(session, ordered));
+  std::erase_if(orders, [&](const RestoreOrder& order) { return unrestored.contains(order.into); });
+  return wait_until_restored(session, plain, Deadline::max());
+}
+
 Result<std::vector<RestoredRecords>> await_restores(Session& session, const RestoreOptions& options,
                                                     const ArchiveSource& source, RestoreOrders& orders) {
   int64_t offsets = 0;
@@ -207,14 +215,13 @@ Result<std::vector<RestoredRecords>> await_restores(Session& session, const Rest
   session.report.note(fmt::format("waiting for the brokers; offsets to restore: {}", offsets));
   session.report.close_with(options.all ? "the brokers go on; repeat the command to finish the restore"
                                         : "the brokers go on; 'link describe @archive' shows the progress");
-  TRIBUTARY_TRY(wait_until_restored(session, orders, Deadline::max()));
+  TRIBUTARY_TRY(await_records(session, orders));
   session.report.close_with("");
   TRIBUTARY_ASSIGN(auto counts, count_restores(session, orders));
   const std::string summary = session.report.summary();
   session.report.close_with(summary + (options.all
                                            ? "; repeat the command to finish the restore"
                                            : "; 'tributary group restore' gives the groups their offsets"));
-  if (options.all) TRIBUTARY_TRY(put_back(session, orders));
   TRIBUTARY_TRY(restore_groups(session, source, orders));
   session.report.close_with(summary);
   return counts;
@@ -231,9 +238,28 @@ void note_next_steps(Session& session, const RestoreOptions& options, const Rest
       options.configs, [](const std::string& config) { return config.starts_with("retention."); });
   if (!options.all && !has_retention)
     session.report.note("the records do not expire; set retention.ms when you know how long to keep them");
-  if (options.all && !has_retention)
+  if (options.all && !has_retention && !options.is_recovery)
     session.report.note(
         "the topics have their retention again, which deletes older records that the archive has");
+}
+
+void note_written_topics(Session& session, const RestoreOptions& options, const RestoreOrders& orders) {
+  Metadata replaced;
+  for (const RestoreOrder& order : orders) {
+    if (!order.sets_aside || !order.replaces) continue;
+    replaced.brokers = order.replaces->brokers;
+    replaced.topics.push_back(order.replaces->topics.front());
+  }
+  if (replaced.topics.empty()) return;
+  // The brokers may be replacing them already.
+  Cluster impatient = session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
+  std::set<std::string> written;
+  for (const auto& [id, end] : list_offsets(impatient, replaced, kLatest).value_or(OffsetList{}))
+    if (end.offset > 0) written.insert(id.first);
+  if (!written.empty())
+    session.report.note(fmt::format(
+        "what clients have written since the loss {} the restored records, with new offsets, in: {}",
+        options.dry_run ? "would follow" : "follows", fmt::join(written, ", ")));
 }
 
 // Returns the orders that the brokers have accepted.
@@ -241,7 +267,7 @@ Result<RestoreOrders> begin_restores(Session& session, const RestoreOptions& opt
                                      const ArchiveSource& source, RestoreOrders planned) {
   const std::string summary = session.report.summary();
   session.report.close_with("repeat the command to restore the rest");
-  if (!options.dry_run) TRIBUTARY_TRY(set_aside(session, planned));
+  note_written_topics(session, options, planned);
   RestoreOrders orders;
   for (RestoreOrder& order : planned) {
     TRIBUTARY_ASSIGN(const bool begun, begin_restore(session, options, source, order));
@@ -277,7 +303,9 @@ Result<std::vector<RestoredTopic>> restore_topics(Session& session, const Restor
     // Internal topics belong to each cluster.
     if (!options.all || !name.starts_with("__")) topics.emplace_back(name, options.topic_id);
   }
-  TRIBUTARY_ASSIGN(auto restored, restore_chosen(session, options, source, topics));
+  TRIBUTARY_ASSIGN(const bool is_held, options.all ? awaits_restore(session) : false);
+  TRIBUTARY_ASSIGN(auto restored, restore_chosen(session, options, source, topics, is_held));
+  if (is_held && !options.dry_run) TRIBUTARY_TRY(settle_kept_records(session, false));
   if (options.all && !options.wait && !restored.empty() && !restored.front().records)
     note_groups(session, names, source.cluster);
   return restored;
@@ -286,14 +314,16 @@ Result<std::vector<RestoredTopic>> restore_topics(Session& session, const Restor
 }  // namespace
 
 Result<std::vector<RestoredTopic>> restore_chosen(Session& session, RestoreOptions options,
-                                                  const ArchiveSource& source, const TopicChoice& topics) {
-  TRIBUTARY_ASSIGN(const std::string hold, options.all ? read_hold(session) : "");
-  const bool is_held = !hold.empty();
+                                                  const ArchiveSource& source, const TopicChoice& topics,
+                                                  bool is_held) {
   size_t refused = 0;
   TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics, is_held, refused));
-  options.wait |= is_held || std::ranges::any_of(planned, &RestoreOrder::sets_aside);
+  const bool has_orders = std::ranges::any_of(planned, &RestoreOrder::sets_aside);
+  if (has_orders) TRIBUTARY_TRY(check_brokers_take_orders(session));
+  options.wait |= is_held || has_orders;
   // Before the topics, whose retention may depend on them.
-  if (options.all) TRIBUTARY_TRY(restore_settings(session, options, source.cluster, is_held));
+  if (options.all && (is_held || !options.is_recovery))
+    TRIBUTARY_TRY(restore_settings(session, options, source.cluster, is_held));
   const size_t wanted = planned.size();
   TRIBUTARY_ASSIGN(RestoreOrders orders, begin_restores(session, options, source, std::move(planned)));
   const bool has_begun = !options.dry_run && !orders.empty();

@@ -26,39 +26,6 @@ bool is_cancelled(Cluster& cluster, const RestoreOrder& order) {
   return record && record->is_null();
 }
 
-struct RestoreProgress {
-  std::string text;
-  bool is_stuck = false;  // at damaged objects
-};
-
-RestoreProgress sum_up(const std::vector<LinkStatus>& links, std::span<const RestoreOrder> orders) {
-  std::set<std::string_view> topics;
-  int64_t partitions = 0, copying = 0, damaged = 0, reported = 0, left = 0;
-  for (const RestoreOrder& order : orders) {
-    topics.insert(order.into);
-    partitions += order.archived.partitions;
-  }
-  std::string reason;
-  for (const LinkStatus& link : links) {
-    for (const LinkPartition& one : link.partitions) {
-      if (link.name != "@archive" || !topics.contains(one.topic)) continue;
-      const bool has_fault = one.state == "stalled" || one.state == "failed";
-      ++reported;
-      copying += one.state == "restoring" || has_fault;
-      damaged += one.state == "failed";
-      left += one.lag.value_or(0);
-      if (has_fault || reason.empty()) reason = one.reason;
-    }
-  }
-  if (reported == 0) return {"waiting for the partitions' leaders"};
-  if (copying == 0 && reported == partitions) return {"the copy has ended; the topics become writable next"};
-  const std::string text = fmt::format("restoring {} of {} partitions{}{}", copying, partitions,
-                                       left > 0 ? fmt::format(", offsets left: {}", left) : "",
-                                       reason.empty() ? "" : "; " + reason);
-  const bool is_stuck = damaged > 0 && damaged == copying;
-  return {is_stuck ? reason : text, is_stuck};
-}
-
 void report_aborted(Report& report, const PartitionId& id, const wire::ArchiveNotes& notes) {
   constexpr size_t kShown = 10;
   const std::string partition = fmt::format("{} partition {}", id.first, id.second);
@@ -77,6 +44,34 @@ void report_aborted(Report& report, const PartitionId& id, const wire::ArchiveNo
 }
 
 }  // namespace
+
+RestoreProgress progress_of(const std::vector<LinkStatus>& links, std::span<const RestoreOrder> orders) {
+  std::set<std::string_view> topics;
+  int64_t partitions = 0, copying = 0, damaged = 0, reported = 0, left = 0;
+  for (const RestoreOrder& order : orders) {
+    topics.insert(order.into);
+    partitions += order.archived.partitions;
+  }
+  std::string reason;
+  for (const LinkStatus& link : links) {
+    for (const LinkPartition& one : link.partitions) {
+      if (link.name != "@archive" || !topics.contains(one.topic) || one.state.starts_with("clos")) continue;
+      const bool has_fault = one.state == "stalled" || one.state == "failed";
+      ++reported;
+      copying += one.state == "restoring" || has_fault;
+      damaged += one.state == "failed";
+      left += one.lag.value_or(0);
+      if (has_fault || reason.empty()) reason = one.reason;
+    }
+  }
+  if (reported == 0) return {"waiting for the partitions' leaders"};
+  if (copying == 0 && reported == partitions) return {"the copy has ended; the topics become writable next"};
+  const std::string text = fmt::format("restoring {} of {} partitions{}{}", copying, partitions,
+                                       left > 0 ? fmt::format(", offsets left: {}", left) : "",
+                                       reason.empty() ? "" : "; " + reason);
+  const bool is_stuck = damaged > 0 && damaged == copying;
+  return {is_stuck ? reason : text, is_stuck};
+}
 
 // The restore goes on while brokers or the store fail, and so does this.
 Status wait_until_restored(Session& session, std::span<const RestoreOrder> orders, Deadline end) {
@@ -100,7 +95,7 @@ Status wait_until_restored(Session& session, std::span<const RestoreOrder> order
     }
     const auto links = read_links(session);
     if (!links && is_final(links.error())) return tl::unexpected<Error>(links.error());
-    progress = links ? sum_up(*links, orders) : RestoreProgress{links.error().message};
+    progress = links ? progress_of(*links, orders) : RestoreProgress{links.error().message};
     if (progress.is_stuck)
       return fail(Errc::kCorruption,
                   progress.text + ". Put the object back, or delete it to go on without its records");
@@ -135,6 +130,7 @@ Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order) {
           fmt::format("the restore has ended at offset {} instead of {}; see 'archive status'", end.offset,
                       planned));
     report_aborted(session.report, id, end.notes);
+    records.last_commit_ms = std::max(records.last_commit_ms, end.notes.last_commit_ms);
     records.transactions_in_doubt += std::ssize(end.notes.in_doubt);
     const bool is_counted = end.notes.restored_records >= 0;
     records.count += is_counted ? end.notes.restored_records : end.offset - start.offset;

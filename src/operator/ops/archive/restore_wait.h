@@ -3,8 +3,15 @@
 #include <span>
 
 #include "archive/restores.h"
+#include "tributary/ops/links.h"
 
 namespace tributary::ops {
+
+struct RestoreProgress {
+  std::string text;
+  bool is_stuck = false;  // at damaged objects
+};
+RestoreProgress progress_of(const std::vector<LinkStatus>& links, std::span<const RestoreOrder> orders);
 
 // Returns when clients can write to all topics. Notes the progress, and what the brokers wait for. Fails at
 // `end`, and if only damaged objects are left.

@@ -37,8 +37,10 @@ Status set_for_all(Session& session, const ConfigChange& change, Commitment comm
 }
 
 // Topics that are here already may rely on the defaults: a shorter retention would delete their records.
-Status restore_configs(Session& session, const std::vector<ConfigChange>& changes, Commitment commitment,
-                       bool is_held) {
+Status restore_configs(Session& session, const std::vector<ConfigChange>& changes,
+                       const RestoreOptions& options, bool is_held) {
+  constexpr int8_t kFromFiles = 4;  // STATIC_BROKER_CONFIG
+  const Commitment commitment = options.dry_run ? Commitment::kDryRun : Commitment::kReally;
   TRIBUTARY_ASSIGN(Metadata metadata, session.cluster().metadata(std::nullopt));
   std::erase_if(metadata.topics, [](const TopicInfo& topic) { return topic.name.starts_with("__"); });
   TRIBUTARY_ASSIGN(const bool is_new, is_held ? true : are_unused_declared(session, metadata));
@@ -46,8 +48,9 @@ Status restore_configs(Session& session, const std::vector<ConfigChange>& change
   if (brokers.empty()) return fail(Errc::kBusy, "the cluster lists no broker");
   for (const ConfigChange& change : changes) {
     TRIBUTARY_ASSIGN(const auto own, own_value(session, brokers.front(), change.name));
-    if (own && own->value == change.value) continue;
-    if (!own && is_new) {
+    const bool is_overridden = options.is_recovery && own && own->source == kFromFiles;
+    if (own && own->value == change.value && !is_overridden) continue;
+    if ((!own || is_overridden) && is_new) {
       TRIBUTARY_TRY(set_for_all(session, change, commitment));
     } else {
       session.report.note(
@@ -81,9 +84,7 @@ Status restore_settings(Session& session, const RestoreOptions& options, const s
       changes.push_back(
           {ConfigOperation::kSet, std::string(text_in(item, "name")), std::string(text_in(item, "value"))});
   }
-  if (!changes.empty())
-    TRIBUTARY_TRY(restore_configs(session, changes,
-                                  options.dry_run ? Commitment::kDryRun : Commitment::kReally, is_held));
+  if (!changes.empty()) TRIBUTARY_TRY(restore_configs(session, changes, options, is_held));
   return restore_users(session, options, cluster, *items);
 }
 

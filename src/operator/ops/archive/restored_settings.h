@@ -7,7 +7,7 @@
 namespace tributary::ops {
 
 // Changes no setting if this cluster has topics and is not held, and none for which it has a value of its
-// own. Remarks tell what was set, and what was not.
+// own; in a recovery, a value from its files does not count. Remarks tell what was set, and what was not.
 Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster,
                         bool is_held);
 

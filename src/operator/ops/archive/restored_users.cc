@@ -22,13 +22,6 @@ using Items = std::vector<Json>;
 constexpr size_t kMostPerRequest = 1000;
 constexpr std::pair<std::string_view, int8_t> kMechanisms[] = {{"SCRAM-SHA-256", 1}, {"SCRAM-SHA-512", 2}};
 
-Items of_type(const Json& items, std::string_view type) {
-  Items found;
-  std::ranges::copy_if(items, std::back_inserter(found),
-                       [&](const Json& item) { return text_in(item, "type") == type; });
-  return found;
-}
-
 // Sends the items of `request`, a part at a time, and reports those that fail. Returns how many have
 // succeeded.
 template <typename Response, typename Request, typename Item, typename Outcome>
@@ -117,7 +110,7 @@ std::map<std::string, QuotaEntry> entries_of(Session& session, const Items& quot
   return entries;
 }
 
-Result<size_t> add_quotas(Session& session, const Items& quotas, bool dry_run) {
+Result<size_t> add_quotas(Session& session, const Items& quotas, const RestoreOptions& options) {
   using Request = wire::AlterClientQuotasRequest;
   TRIBUTARY_ASSIGN(const auto own, session.cluster().ask<wire::DescribeClientQuotasResponse>(
                                        kAnyBroker, wire::DescribeClientQuotasRequest{}));
@@ -125,16 +118,21 @@ Result<size_t> add_quotas(Session& session, const Items& quotas, bool dry_run) {
     return fail(Errc::kUnsupported,
                 fmt::format("cannot list this cluster's quotas: {}", wire::error_name(own->error_code)));
   auto entries = entries_of(session, quotas);
-  for (const auto& entry : *own->entries) entries.erase(name_of(entry.entity));
+  for (const auto& entry : *own->entries)
+    if (!options.is_recovery) entries.erase(name_of(entry.entity));
   Request request;
-  request.validate_only = dry_run;
+  request.validate_only = options.dry_run;
   for (auto& [name, entry] : entries) request.entries.push_back(std::move(entry));
   return send_all(session, std::move(request), &Request::entries, &wire::AlterClientQuotasResponse::entries,
                   [](const auto& result) { return name_of(result.entity); });
 }
 
-Status restore_users_and_quotas(Session& session, const std::string& cluster, Items users,
-                                const Items& quotas, bool dry_run) {
+Status restore_users_and_quotas(Session& session, const RestoreOptions& options, const std::string& cluster,
+                                const Json& items) {
+  Items users = items_of_type(items, "user");
+  const Items quotas = items_of_type(items, "quota");
+  if (users.empty() && quotas.empty()) return {};
+  const bool dry_run = options.dry_run;
   TRIBUTARY_ASSIGN(const bool keeps_them, session.cluster().serves(wire::ApiKey::kAlterUserScramCredentials));
   if (!keeps_them) {
     session.report.note(
@@ -145,10 +143,15 @@ Status restore_users_and_quotas(Session& session, const std::string& cluster, It
     return {};
   }
   TRIBUTARY_ASSIGN(const auto own, own_users(session));
-  std::erase_if(users, [&](const Json& user) { return own.contains(text_in(user, "name")); });
+  const declared::Marks marks = options.is_recovery ? archived_marks(items) : declared::Marks{};
+  std::erase_if(users, [&](const Json& user) {
+    const std::string_view name = text_in(user, "name");
+    return own.contains(name) && !marks.contains(declared::mark_of_own_password(name));
+  });
   TRIBUTARY_ASSIGN(const size_t credentials,
                    dry_run ? Result<size_t>(users.size()) : add_users(session, cluster, users));
-  TRIBUTARY_ASSIGN(const size_t entities, add_quotas(session, quotas, dry_run));
+  TRIBUTARY_ASSIGN(const size_t entities, add_quotas(session, quotas, options));
+  if (options.is_recovery && credentials + entities == 0) return {};
   session.report.note(fmt::format("{} {} credentials of users and {} quotas",
                                   dry_run ? "would restore" : "restored", credentials, entities));
   return {};
@@ -195,6 +198,20 @@ Status restore_access_rules(Session& session, const RestoreOptions& options, con
 
 }  // namespace
 
+Items items_of_type(const Json& items, std::string_view type) {
+  Items found;
+  std::ranges::copy_if(items, std::back_inserter(found),
+                       [&](const Json& item) { return text_in(item, "type") == type; });
+  return found;
+}
+
+declared::Marks archived_marks(const Json& items) {
+  control::ConfigMap state;
+  for (const Json& item : items_of_type(items, "state"))
+    state.emplace(text_in(item, "name"), text_in(item, "value"));
+  return declared::read_marks(state);
+}
+
 Result<bool> enforces_rules(Session& session) {
   const security::RuleFilter few{.resource_type = security::AclResourceType::kCluster};
   const auto listed = list_rules(session.cluster(), {&few, 1});
@@ -204,10 +221,9 @@ Result<bool> enforces_rules(Session& session) {
 
 Status restore_users(Session& session, const RestoreOptions& options, const std::string& cluster,
                      const Json& items) {
-  const Items users = of_type(items, "user"), quotas = of_type(items, "quota"), rules = of_type(items, "acl");
+  const Items rules = items_of_type(items, "acl");
   if (!rules.empty()) TRIBUTARY_TRY(restore_access_rules(session, options, cluster, rules));
-  if (users.empty() && quotas.empty()) return {};
-  Status restored = restore_users_and_quotas(session, cluster, users, quotas, options.dry_run);
+  Status restored = restore_users_and_quotas(session, options, cluster, items);
   if (restored || ends_the_run(restored.error())) return restored;
   session.report.failure("users and quotas", restored.error().message);
   return {};

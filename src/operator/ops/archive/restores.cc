@@ -4,9 +4,11 @@
 
 #include "archive/restores.h"
 
+#include "archive/recovery_orders.h"
 #include "common/typed_time.h"
 #include "topics/declared_topics.h"
 #include "tributary/archive/hourly_topic.h"
+#include "tributary/link/hold.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/archives.h"
@@ -36,6 +38,7 @@ std::string record_of(const RestoreOrder& order, const ArchiveSource& source, li
                            ""};
   record.from_ms = source.from;
   record.until_ms = source.until;
+  record.lost_ms = source.lost_ms;
   record.own_id = order.id;
   record.layout = link::parse_layout(archived.layout);
   if (const auto before = link::parse_mirror_topic(archived.record)) {
@@ -110,19 +113,17 @@ struct Created {
   std::string message;
 };
 
-Result<Created> create(Session& session, const RestoreOrder& order, const RestoreOptions& options) {
+Result<Created> create(Session& session, const RestoreOrder& order, std::string_view name, bool dry_run) {
   wire::CreateTopicsRequest request;
   request.timeout_ms = session.cluster().timeout_ms();
-  request.validate_only = options.dry_run;
+  request.validate_only = dry_run;
   auto& topic = request.topics.emplace_back();
-  topic.name = order.into;
+  topic.name = name;
   topic.num_partitions = order.archived.partitions;
-  topic.replication_factor = options.replicas;
-  if (options.replicas < 0 && order.replaces)
-    topic.replication_factor = static_cast<int16_t>(order.replaces->topics.front().replication_factor());
-  for (const auto& [name, value] : order.configs) {
+  topic.replication_factor = order.replicas;
+  for (const auto& [key, value] : order.configs) {
     auto& config = topic.configs.emplace_back();
-    config.name = name;
+    config.name = key;
     config.value = value;
   }
   const auto code_of = [](const auto& response) {
@@ -181,15 +182,14 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
   if (order.replaces) {
     TRIBUTARY_ASSIGN(
         const bool is_gone,
-        delete_unused(session, *order.replaces, record_of(order, source, link::MirrorTopicState::kPaused),
-                      order.sets_aside ? &order.saved : nullptr));
+        delete_unused(session, *order.replaces, record_of(order, source, link::MirrorTopicState::kPaused)));
     if (!is_gone) {
       refuse_existing(session, order.into, Json());
       TRIBUTARY_TRY(change_records(session, order.into, {{ConfigOperation::kDelete, key, {}}}));
       return false;
     }
   }
-  TRIBUTARY_ASSIGN(const auto created, create(session, order, options));
+  TRIBUTARY_ASSIGN(const auto created, create(session, order, order.into, options.dry_run));
   order.id = created.id;
   if (created.error == wire::ErrorCode::kTopicAlreadyExists) return join_twin(session, source, order);
   if (succeeded(session, order, created)) return true;
@@ -216,6 +216,37 @@ Status note_replaced_configs(Session& session, const RestoreOrder& order) {
                     "topic alter-config {0}'",
                     order.into, fmt::join(replaced, ", ")));
   return {};
+}
+
+// The topic that has the name is deleted before the new one is created, so that must not fail.
+Result<bool> can_be_created(Session& session, const RestoreOptions& options, RestoreOrder& order) {
+  const std::string unused = fmt::format("{}check", link::kSideTopicPrefix);
+  const auto archived = static_cast<int16_t>(order.archived.replicas);
+  const int16_t otherwise = order.replicas;
+  if (options.is_recovery && archived > 0) order.replicas = archived;
+  TRIBUTARY_ASSIGN(Created checked, create(session, order, unused, true));
+  if (checked.error == wire::ErrorCode::kInvalidReplicationFactor && order.replicas != otherwise) {
+    order.replicas = otherwise;
+    session.report.note(
+        fmt::format("{0} had {1} replicas, but the cluster has fewer brokers now. When it has enough, run "
+                    "'tributary topic "
+                    "reassign {0} --replicas {1}'",
+                    order.into, archived));
+    TRIBUTARY_ASSIGN(checked, create(session, order, unused, true));
+  }
+  return succeeded(session, order, checked);
+}
+
+Result<bool> begin_by_order(Session& session, const RestoreOptions& options, const ArchiveSource& source,
+                            RestoreOrder& order) {
+  if (order.stage == Stage::kNew) {
+    if (order.replaces) TRIBUTARY_TRY(note_replaced_configs(session, order));
+    TRIBUTARY_ASSIGN(const bool is_valid, can_be_created(session, options, order));
+    if (!is_valid) return false;
+  }
+  if (options.dry_run) return true;
+  order.stage = std::max(order.stage, Stage::kRunning);
+  return store_order(session, order, record_of(order, source, link::MirrorTopicState::kPromoting));
 }
 
 }  // namespace
@@ -257,21 +288,25 @@ Result<Json> read_restore_record(Cluster& cluster, const std::string& topic) {
 Result<std::optional<RestoreOrder>> plan_restore(Session& session, const RestoreOptions& options,
                                                  const ArchiveSource& source, const std::string& topic) {
   TRIBUTARY_ASSIGN(const auto overrides, parse_assignments(options.configs, ConfigOperation::kSet));
-  RestoreOrder order{{}, options.into.empty() ? topic : options.into};
+  RestoreOrder order{.archived = {},
+                     .into = options.into.empty() ? topic : options.into,
+                     .sets_aside = options.sets_aside,
+                     .replicas = options.replicas};
   TRIBUTARY_ASSIGN(const Metadata existing, session.cluster().metadata(std::vector{order.into}));
   Json record;
   if (const TopicInfo* here = existing.find(order.into);
       here != nullptr && here->error == wire::ErrorCode::kNone) {
     TRIBUTARY_ASSIGN(record, read_restore_record(session.cluster(), order.into));
     const auto stage = earlier_stage(record, options, source, topic, *here);
-    const bool may_replace = stage ? stage == Stage::kCreated : record.is_null();
+    const bool is_of_deleted = options.sets_aside && text_in(record, "restored_id") != here->id.to_string();
+    const bool may_replace = stage ? stage == Stage::kCreated : record.is_null() || is_of_deleted;
     TRIBUTARY_ASSIGN(const bool is_unused, may_replace && !options.sets_aside
                                                ? are_unused_declared(session, existing)
                                                : may_replace);
     if (!stage && !is_unused) return refuse_existing(session, order.into, record);
     if (is_unused) {
       order.replaces = existing;
-      order.sets_aside = options.sets_aside;
+      if (order.replicas < 0) order.replicas = static_cast<int16_t>(here->replication_factor());
     } else {
       order.stage = *stage;
       order.id = here->id;
@@ -305,22 +340,21 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
 // The brokers begin when the record says "promoting".
 Result<bool> begin_restore(Session& session, const RestoreOptions& options, const ArchiveSource& source,
                            RestoreOrder& order) {
+  if (order.sets_aside) return begin_by_order(session, options, source, order);
   if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
   if (order.replaces) {
-    session.report.note(fmt::format("{}: {}, so the restored one takes its place", order.into,
-                                    order.sets_aside ? "new records of this topic are set aside"
-                                                     : "the declared topic has never had a record"));
-    if (order.sets_aside) TRIBUTARY_TRY(note_replaced_configs(session, order));
+    session.report.note(fmt::format(
+        "{}: the declared topic has never had a record, so the restored one takes its place", order.into));
     if (options.dry_run) return true;
   }
   if (options.dry_run)
-    return create(session, order, options).map([&](const Created& created) {
+    return create(session, order, order.into, true).map([&](const Created& created) {
       return succeeded(session, order, created);
     });
   if (order.stage == Stage::kNew) {
     // The plan is some time old, and the record of another command must not be replaced.
     TRIBUTARY_ASSIGN(const auto existing, find_existing(session, order.into));
-    if (existing && !(order.sets_aside && existing->id == order.replaces->topics.front().id)) {
+    if (existing) {
       RestoreOptions same = options;
       same.topic_id = order.archived.id;
       TRIBUTARY_ASSIGN(auto again, plan_restore(session, same, source, order.archived.name));

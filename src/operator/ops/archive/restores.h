@@ -26,9 +26,9 @@ struct RestoreOrder {
   std::map<std::string, std::string> configs = {};
   Stage stage = Stage::kNew;
   std::optional<Metadata> replaces = {};  // an unused topic of this name that the brokers' files declare
-  bool sets_aside = false;      // instead, `replaces` may have records, which go into another topic first
-  Positions saved = {};         // their ends, once they are there
-  bool becomes_mirror = false;  // it was one, and this cluster has its link
+  bool sets_aside = false;                // as in RestoreOptions; then `replaces` may have records
+  int16_t replicas = -1;                  // the cluster's default
+  bool becomes_mirror = false;            // it was one, and this cluster has its link
 };
 
 // Changes nothing. Returns null if another topic has the name, which is reported then.

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "links/link_effects.h"
+#include "links/link_rejoin.h"
 #include "transactions/transactions.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/configs.h"
@@ -155,6 +156,19 @@ Result<std::optional<LinkChanges>> change_whole_link(Session& session, const Lin
   return changes;
 }
 
+// A mirror that has failed needs no other state.
+Result<std::optional<LinkChanges>> resume(Session& session, LinkTopicsOptions options,
+                                          const std::set<std::string>& forked) {
+  if (options.topics.empty()) {
+    TRIBUTARY_TRY(resume_topics(session, options));
+    return change_whole_link(session, options, false);
+  }
+  TRIBUTARY_ASSIGN(const auto mirrors, read_mirrors(session, options));
+  for (const Mirror& mirror : mirrors)
+    if (mirror.state() == "mirror" && forked.contains(mirror.topic)) std::erase(options.topics, mirror.topic);
+  return options.topics.empty() ? LinkChanges{} : change(session, options, kResume);
+}
+
 }  // namespace
 
 Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopicsOptions& options) {
@@ -180,9 +194,12 @@ Result<std::optional<LinkChanges>> link_pause(Session& session, const LinkTopics
 }
 
 Result<std::optional<LinkChanges>> link_resume(Session& session, const LinkTopicsOptions& options) {
-  if (!options.topics.empty()) return change(session, options, kResume);
-  TRIBUTARY_TRY(resume_topics(session, options));
-  return change_whole_link(session, options, false);
+  TRIBUTARY_ASSIGN(const auto forked, find_forked_mirrors(session, options));
+  TRIBUTARY_ASSIGN(auto done, resume(session, options, forked));
+  if (!done || session.report.failed()) return done;
+  TRIBUTARY_ASSIGN(const auto rejoined, rejoin_mirrors(session, options, forked));
+  done->mirrors.insert(done->mirrors.end(), rejoined.begin(), rejoined.end());
+  return done;
 }
 
 }  // namespace tributary::ops

@@ -11,6 +11,7 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
+#include "tributary/link/hold.h"
 #include "tributary/link/plan.h"
 #include "tributary/link/promotion.h"
 
@@ -184,7 +185,8 @@ std::vector<ConfigChange> removal_of(const LinkStatus& link) {
   std::vector<ConfigChange> changes{
       {ConfigOperation::kDelete, link_key(link.name), {}},
       {ConfigOperation::kDelete, audit_key(link.name), {}},
-      {ConfigOperation::kDelete, std::string(link::kLinkedConfigPrefix) + link.name, {}}};
+      {ConfigOperation::kDelete, std::string(link::kLinkedConfigPrefix) + link.name, {}},
+      {ConfigOperation::kDelete, std::string(link::kSeenIncarnationPrefix) + link.name, {}}};
   for (const std::string& flow : gatherings_of(link))
     changes.push_back({ConfigOperation::kDelete, rewind_key(link.name, flow), {}});
   return changes;

@@ -112,6 +112,7 @@ Result<AlterAnswer> send_changes(Cluster& cluster, int32_t node,
 
 std::string_view ConfigResource::type_name() const {
   if (type == Type::kGroup) return "group";
+  if (type == Type::kClientMetrics) return "client-metrics";
   return type == Type::kTopic ? "topic" : "broker";
 }
 

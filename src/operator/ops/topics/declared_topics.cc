@@ -23,16 +23,6 @@ Status await_mirror_record(Cluster& cluster, int32_t broker, const std::string& 
   return fail(Errc::kBusy, fmt::format("broker {} has not heard of the restore of {}", broker, topic));
 }
 
-Status check_saved(Cluster& cluster, const Metadata& topics, const Positions& saved) {
-  const std::string& name = topics.topics.front().name;
-  TRIBUTARY_ASSIGN(const Metadata now, cluster.metadata(std::vector{name}));
-  TRIBUTARY_ASSIGN(const OffsetList listed, list_log_ends(cluster, now));
-  Positions ends;
-  for (const auto& [id, end] : listed) ends[id] = end.offset;
-  if (ends == saved) return {};
-  return fail(Errc::kBusy, fmt::format("{} may have records that are not set aside yet", name));
-}
-
 }  // namespace
 
 Result<bool> are_unused_declared(Session& session, const Metadata& topics) {
@@ -50,14 +40,12 @@ Result<bool> are_unused_declared(Session& session, const Metadata& topics) {
          });
 }
 
-Result<bool> delete_unused(Session& session, const Metadata& topics, const std::string& record,
-                           const Positions* saved) {
+Result<bool> delete_unused(Session& session, const Metadata& topics, const std::string& record) {
   Cluster& cluster = session.cluster();
   const TopicInfo& topic = topics.topics.front();
   for (const BrokerInfo& broker : topics.brokers)
     TRIBUTARY_TRY(await_mirror_record(cluster, broker.id, topic.name, record));
-  TRIBUTARY_ASSIGN(const bool is_unused, saved ? check_saved(cluster, topics, *saved).map([] { return true; })
-                                               : are_unused_declared(session, topics));
+  TRIBUTARY_ASSIGN(const bool is_unused, are_unused_declared(session, topics));
   if (!is_unused) return false;
   wire::DeleteTopicsRequest request;
   request.timeout_ms = cluster.timeout_ms();

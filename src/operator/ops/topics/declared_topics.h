@@ -8,9 +8,7 @@ namespace tributary::ops {
 Result<bool> are_unused_declared(Session& session, const Metadata& topics);
 
 // Deletes the only topic of `topics` when all brokers know the record that keeps clients from writing to it.
-// Returns false, and deletes nothing, if it is no longer unused then. With `saved`, it may have records up to
-// these ends.
-Result<bool> delete_unused(Session& session, const Metadata& topics, const std::string& record,
-                           const Positions* saved);
+// Returns false, and deletes nothing, if it is no longer unused then.
+Result<bool> delete_unused(Session& session, const Metadata& topics, const std::string& record);
 
 }  // namespace tributary::ops

@@ -159,13 +159,11 @@ Result<Metadata> confirmed_metadata(Cluster& cluster, const std::vector<std::str
   }
 }
 
-namespace {
-
-Result<OffsetList> list_offsets_as(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
-                                   int32_t replica, Isolation isolation, Reach reach) {
+Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
+                                Isolation isolation, Reach reach) {
   constexpr int kRounds = 5;
   wire::ListOffsetsRequest request;
-  request.replica_id = replica;
+  request.replica_id = -1;
   request.isolation_level = static_cast<int8_t>(isolation);
   request.timeout_ms = cluster.timeout_ms();
   if (reach == Reach::kWholeArchive) request.unknown_tags.add(wire::kWholeArchiveTag, {});
@@ -190,18 +188,6 @@ Result<OffsetList> list_offsets_as(Cluster& cluster, const Metadata& topics, Tim
   }
   TRIBUTARY_TRY(asked);
   return offsets;
-}
-
-}  // namespace
-
-Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
-                                Isolation isolation, Reach reach) {
-  return list_offsets_as(cluster, topics, timestamp, -1, isolation, reach);
-}
-
-// Leaders tell that to any replica.
-Result<OffsetList> list_log_ends(Cluster& cluster, const Metadata& topics) {
-  return list_offsets_as(cluster, topics, kLatest, INT32_MAX, Isolation::kReadUncommitted, Reach::kTopic);
 }
 
 Result<std::vector<int32_t>> parse_partitions(std::string_view list) {

@@ -1,5 +1,6 @@
 // Two regions and a centre. The seed loses, recovers, cuts, fails over and fails back whole clusters, and
-// adds partitions, in any order. A record may only be missing if it was in no archive and in no other cluster
+// adds partitions, in any order. Its operator abandons, repeats and misdirects recoveries, and old machines
+// return. A record may only be missing if it was in no archive and in no other cluster
 // when its cluster was lost, or if `platform verify` names it. The regions register schemas all the time, and
 // the centre must have the right one for each record.
 #include <re2/re2.h>
@@ -73,7 +74,7 @@ class Story {
     constexpr Step kAll[] = {&Story::lose,       &Story::lose_centre, &Story::recover,
                              &Story::cut,        &Story::change_role, &Story::add_partitions,
                              &Story::move_group, &Story::kill_broker, &Story::archive,
-                             &Story::trim};
+                             &Story::trim,       &Story::slip,        &Story::old_machines_return};
     platform_.begin();
     for (const char* region : {"eu", "us"}) {
       at(region).tool("group seek billing --to-offset 0 -t bids -t orders");
@@ -201,6 +202,7 @@ class Story {
   // A cluster whose archive has nothing is not lost, but new.
   void destroy(const std::string& name) {
     EVENTUALLY(!keys_with({platform_.id_of(name) + "/bids/", "/topic-"}).empty());
+    if (!states_[name].is_held) old_disks_[name] = platform_.take_disks(name);
     platform_.lose(name);
     admit_all();
     states_[name].is_held = true;
@@ -230,7 +232,7 @@ class Story {
       one.is_owed &= is_in(id, in_centre);
     }
     destroy(region);
-    if (below(2) == 0) recover_cluster(region);
+    below(2) == 0 ? recover_cluster(region) : abandon_recovery(region);
   }
 
   void archive_and_stop(const std::string& name) {
@@ -247,7 +249,38 @@ class Story {
     }
     for (Sent& one : sent_) one.is_owed &= one.home != kCentre || one.is_archived;
     destroy(kCentre);
-    if (below(2) == 0) recover_cluster(kCentre);
+    below(2) == 0 ? recover_cluster(kCentre) : abandon_recovery(kCentre);
+  }
+
+  // The brokers must open the topics again, because the story goes on writing to them.
+  void abandon_recovery(const std::string& name) {
+    if (below(2) == 0) return;
+    const Outcome begun = platform_.run("recover", name + " --timeout 20s", below(2500) * kMillisecond);
+    at(name).wait_until_healthy();
+    if (begun.code >= 0 || at(name).json("archive resume --dry-run").at("was_held") == false)
+      recover_cluster(name);
+  }
+
+  // Neither command may change anything.
+  void slip(const std::string& region) {
+    const auto [name, other] = below(2) == 0 ? std::pair<std::string, std::string>(region, kCentre)
+                                             : std::pair<std::string, std::string>(kCentre, region);
+    says(platform_.run("recover", name + " --cluster=" + platform_.id_of(other)), 2);
+    if (!states_[name].is_held) EXPECT(platform_.run("recover", name + " --timeout 5s").code <= 1);
+  }
+
+  void old_machines_return(const std::string& region) {
+    const std::string name = old_disks_.contains(region) ? region : kCentre;
+    if (!old_disks_.contains(name)) return;
+    recover_cluster(name);
+    wait_until_archived(name);
+    const Platform::Disks own = platform_.take_disks(name);
+    platform_.start_with(old_disks_.at(name));
+    EVENTUALLY(has(at(name).attempt("cluster health").output, "has replaced this one"));
+    os::sleep(below(3000) * kMillisecond);
+    platform_.take_disks(name);
+    platform_.start_with(own);
+    at(name).wait_until_healthy();
   }
 
   void recover(const std::string& region) { recover_cluster(states_[kCentre].is_held ? kCentre : region); }
@@ -491,8 +524,9 @@ class Story {
   Site& site_;
   Platform platform_;
   std::map<std::string, State> states_;
-  std::vector<Sent> sent_;             // by number
-  std::map<int, Registered> schemas_;  // by id
+  std::map<std::string, Platform::Disks> old_disks_;  // of the clusters that were lost
+  std::vector<Sent> sent_;                            // by number
+  std::map<int, Registered> schemas_;                 // by id
 };
 
 void in_any_order(Site& site) { Story(site).play(); }

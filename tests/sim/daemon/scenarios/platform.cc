@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "world/bucket.h"
+#include "scenarios/archived.h"
 
 namespace tributary::sim::daemon {
 
@@ -89,6 +89,32 @@ void Platform::lose(const std::string& name) const {
 void Platform::deploy(const std::string& name) const {
   site_.kill(nodes(name));
   start(name);
+}
+
+void Platform::deploy_unhealthy(const std::string& name) const {
+  site_.kill(nodes(name));
+  site_.start(nodes(name));
+}
+
+void Platform::start_empty(const std::string& name) const {
+  lose(name);
+  admit_all();
+  site_.start(nodes(name));
+  EVENTUALLY(at(name).attempt("topic describe bids --timeout 2s"));
+}
+
+Platform::Disks Platform::take_disks(const std::string& name) const {
+  site_.kill(nodes(name));
+  Disks disks;
+  for (const int node : nodes(name)) disks.emplace(node, site_[node].back_up());
+  return disks;
+}
+
+void Platform::start_with(const Disks& disks) const {
+  for (const auto& [node, backup] : disks) {
+    site_[node].restore(backup, site_[node].log_dirs);
+    site_.start({node});
+  }
 }
 
 void Platform::wait_until_archived(const std::string& name) const {

@@ -25,9 +25,14 @@ class Platform {
   void render() const;  // with --force
 
   void begin() const;  // renders, starts all clusters, and waits until `platform status` is content
-  void start(const std::string& name) const;   // waits until it is healthy
-  void lose(const std::string& name) const;    // all its disks
-  void deploy(const std::string& name) const;  // kills it, and starts it with the rendered files
+  void start(const std::string& name) const;             // waits until it is healthy
+  void lose(const std::string& name) const;              // all its disks
+  void deploy(const std::string& name) const;            // kills it, and starts it with the rendered files
+  void deploy_unhealthy(const std::string& name) const;  // the same, but it does not wait
+  void start_empty(const std::string& name) const;       // loses it first; the store admits all again
+  using Disks = std::map<int, Node::Backup>;             // by node
+  Disks take_disks(const std::string& name) const;       // kills it, and copies them
+  void start_with(const Disks& disks) const;             // does not wait
   std::string id_of(const std::string& name) const { return at(name).json("cluster info").at("cluster_id"); }
   void wait_until_archived(const std::string& name) const;
   // The committed values in all partitions, sorted.

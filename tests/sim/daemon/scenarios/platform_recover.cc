@@ -23,13 +23,6 @@ void begin_with_records(Platform& platform) {
   platform.wait_until_archived("eu");
 }
 
-void start_empty(Site& site, const Platform& platform, const std::string& name) {
-  platform.lose(name);
-  admit_all();
-  site.start(Platform::nodes(name));
-  EVENTUALLY(platform.at(name).attempt("topic describe bids --timeout 2s"));
-}
-
 void expect_no_leftovers(const Platform& platform) {
   EXPECT(!has(platform.at("eu").tool("topic list --internal"), "__tributary_"));
   EVENTUALLY(!has(platform.at("eu").tool("link list"), "aside-"));
@@ -54,7 +47,7 @@ void region(Site& site) {
   deny("PUT");
   for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{100, 120});
   for (const char* topic : {"eu.orders", "bids"}) EVENTUALLY(platform.values("central", topic).size() == 120);
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   eu.produce("orders", Range{500, 510});
   eu.tool("topic alter-config orders -s segment.ms=7777777");
   const Words losses{"orders: the archived configs replace segment.ms=7777777", "do not come back: gone",
@@ -78,14 +71,22 @@ void region(Site& site) {
   platform.at("central").expect_records("eu.orders", joined(Range{0, 120}, Range{500, 510}));
   expect_no_leftovers(platform);
   platform.wait_until_archived("eu");
-  says(platform.run("recover", "eu"), 0, {"an earlier command has restored"});
+  const Outcome again = platform.run("recover", "eu");
+  says(again, 0, {"an earlier command has restored"});
+  EXPECT(has(again.output, "central/bids: offsets 100 to 119"));
+  const Outcome leftovers = platform.run("leftovers", "eu");
+  says(leftovers, 0, {"found 40 records"});
+  for (const std::string& line : lines_of(leftovers.output)) {
+    const Json record = Json::parse(line);
+    EXPECT(record.at("value") == record.at("offset").dump() && record.at("offset") >= 100);
+  }
 }
 
 // Each attempt lives a little longer. All the while a producer writes, and its records keep their order.
 void interrupted_under_load(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   EVENTUALLY(platform.at("eu").attempt("topic describe orders"));
   const Handle producer = open_client(RD_KAFKA_PRODUCER, site, 1, {{"enable.idempotence", "true"}});
   int next = 100;
@@ -125,7 +126,7 @@ void batches_in_flight(Site& site) {
   using enum ErrorCode;
   Platform platform(site);
   begin_with_records(platform);
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   EVENTUALLY(all_get(site, 100, {0, 1, 2}, kNone));
   overload("GET", ".log");
   says(platform.run("recover", "eu", 20 * kSecond), -SIGKILL);
@@ -153,7 +154,7 @@ void abort_while_a_transaction_is_half_copied(Site& site) {
   eu.tool("topic alter-config bids -s cleanup.policy=compact");
   eu.produce_with_keys("bids", {"0"});
   platform.wait_until_archived("eu");
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   Teller teller(site, "teller");
   teller.send("bids", 1).send("bids", 2, {}).commit();
   says(platform.run("recover", "eu"), 1, {"has no key"});
@@ -168,7 +169,7 @@ void abort_while_a_transaction_is_half_copied(Site& site) {
 void open_transaction_in_the_held_region(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   Teller teller(site, "teller");
   teller.send("bids", 1).abort();
   teller.send("bids", 2);
@@ -186,14 +187,14 @@ void lost_again(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
   const Operator eu = platform.at("eu");
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   platform.run("recover", "eu", os::between(100 * kMillisecond, kSecond));
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   deny("PUT", "/0/0");
   says(platform.run("recover", "eu"), 0);
   eu.produce("bids", Range{100, 110}, 1);
   wait_for_upload("bids", 10, 1);
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   says(platform.run("recover", "eu"), 0);
   eu.produce("bids", Range{110, 120});
   EXPECT(platform.values("eu", "bids") == sorted(Words(Range{0, 120})) &&
@@ -209,7 +210,7 @@ void centre(Site& site) {
   platform.wait_until_archived("central");
   platform.lose("central");
   for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{100, 120});
-  start_empty(site, platform, "central");
+  platform.start_empty("central");
   central.produce("bids", {"own"});
   says(platform.run("recover", "central"), 0, {"the link eu -> central runs"});
   central.expect_records("eu.orders", Range{0, 120});
@@ -238,12 +239,12 @@ void centre_lost_twice(Site& site) {
   };
   send(0, 0);
   EVENTUALLY(hourly_rows().size() == 20);
-  start_empty(site, platform, "central");
+  platform.start_empty("central");
   deny("PUT", "/0/0");
   says(platform.run("recover", "central"), 0);
   send(10, 1);
   EVENTUALLY(hourly_rows().size() == 30);
-  start_empty(site, platform, "central");
+  platform.start_empty("central");
   says(platform.run("recover", "central"), 0);
   send(20, 0);
   EVENTUALLY(platform.values("central", "bids") == sorted(values(0, 30)));
@@ -259,7 +260,7 @@ void centre_whose_source_has_deleted_records(Site& site) {
   platform.lose("central");
   platform.at("eu").produce("bids", Range{100, 120});
   platform.at("eu").tool("topic trim-prefix bids -p 0 -o 110 --no-confirm");
-  start_empty(site, platform, "central");
+  platform.start_empty("central");
   says(platform.run("recover", "central"), 1, {"eu no longer has offsets 100 to 109 of bids partition 0"});
 }
 
@@ -270,7 +271,7 @@ void way_back_copies_nothing(Site& site) {
   begin_with_records(platform);
   for (const char* name : {"eu", "central"}) {
     platform.wait_until_archived(name);
-    start_empty(site, platform, name);
+    platform.start_empty(name);
     says(platform.run("recover", name), 0, {"central -> eu runs, and copies nothing until a failback"});
   }
 }
@@ -283,7 +284,7 @@ void record_without_a_key_in_a_compacted_topic(Site& site) {
   eu.tool("topic alter-config bids -s cleanup.policy=compact");
   for (const char* topic : {"orders", "bids"}) eu.produce_with_keys(topic, Range{0, 10});
   platform.wait_until_archived("eu");
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{10, 20});
   const std::string way_out =
       "topic alter-config bids -s cleanup.policy=delete -s retention.ms=-1 -s retention.bytes=-1";
@@ -307,7 +308,7 @@ void partition_is_not_archived(Site& site) {
   eu.tool("topic add-partitions orders -p 2");
   eu.produce("orders", Range{100, 110}, 1);
   EVENTUALLY(platform.values("central", "eu.orders").size() == 110);
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   const Outcome done = platform.run("recover", "eu --timeout 10s");
   says(done, 1, {"orders had 2 partitions", "Run 'tributary topic add-partitions orders -p 2' in eu"});
   EXPECT(has(done.output, "central/eu.orders: offsets 0 to 9"));
@@ -323,7 +324,7 @@ void another_id(Site& site) {
   const std::string lost = platform.id_of("eu");
   platform.cluster("eu")["id"] = "EOOK7ipRRr6F0uyLkdVAqA";
   platform.render();
-  start_empty(site, platform, "eu");
+  platform.start_empty("eu");
   says(platform.run("recover", "eu"), 1, {lost});
   says(platform.run("recover", "eu --cluster=" + lost), 0);
   platform.at("eu").produce("orders", Range{100, 110});

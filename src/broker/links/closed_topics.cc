@@ -1,0 +1,41 @@
+#include "links/closed_topics.h"
+
+#include <fmt/format.h>
+
+#include "tributary/link/recovery_order.h"
+
+namespace tributary::broker {
+
+void report_closed_topics(const control::Image& image, const link::MirrorTopics& mirrors,
+                          HealthProblems& problems) {
+  using Severity = HealthProblem::Severity;
+  link::RecoveryState state = link::read_recovery_state(image);
+  mirrors.for_each([&](const std::string& name, const link::MirrorTopic& record) {
+    const bool is_unbegun = record.is_restoring() && record.state == link::MirrorTopicState::kPaused;
+    if (is_unbegun && !name.starts_with(link::kSideTopicPrefix) && image.find_topic(name))
+      state.abandoned.insert(name);
+  });
+  const auto report = [&](const char* kind, const std::set<std::string>& topics, std::string_view text,
+                          Severity severity) {
+    if (topics.empty()) return problems.clear(kind);
+    const std::string others = topics.size() > 1 ? fmt::format(" and {} more", topics.size() - 1) : "";
+    problems.raise({kind, "", fmt::format("topic {}{}: {}", *topics.begin(), others, text), severity});
+  };
+  report(
+      "recovery_running", state.ordered,
+      "writes are refused until the recovery has restored it; 'tributary link describe @archive' shows the "
+      "progress",
+      Severity::kUnhealthy);
+  report("restore_abandoned", state.abandoned,
+         "writes are refused, because a restore or recovery has not ended; if its command no longer runs, "
+         "repeat it",
+         Severity::kUnhealthy);
+  report(
+      "records_aside", state.kept,
+      fmt::format("records from before its recovery are in the topic {}TOPIC; save what you need, and delete "
+                  "that topic",
+                  link::kAsidePrefix),
+      Severity::kWarning);
+}
+
+}  // namespace tributary::broker

@@ -1,0 +1,74 @@
+// The part of GatherSource that finds and repairs forks: the source has lost records that were read, and has
+// given their offsets to others.
+#include <fmt/format.h>
+
+#include "tributary/link/gather_source.h"
+
+namespace tributary::link {
+
+using replica::FetchAction;
+
+// Gathered records cannot be removed. They stay, and the source's new records follow them.
+FetchAction GatherSource::continue_at_fork(Offset fork, LeaderEpoch epoch) {
+  const Offset end = std::min(fork, next_);
+  const std::string why =
+      fmt::format("the source lost offsets {} to {} after they were read", end, next_ - 1);
+  counters_.orphans.add_unshared(static_cast<uint64_t>(next_ - end));
+  letters_end_ = -1;
+  resume_from(end, epoch);
+  continue_ancestors();
+  return {FetchAction::Kind::kBackOff, -1, why};
+}
+
+// A replay has its offsets in its definition. Batches that wait for their dead letters are fetched again.
+void GatherSource::doubt_source() {
+  if (witnesses_.empty() || flow_->replay || hearing_) return;
+  if (!held_.empty()) resume_from(next_, epoch_);
+  hearing_ = Hearing{witnesses_.size()};
+}
+
+FetchAction GatherSource::hear_witness(const wire::FetchResponse::PartitionData& answer) {
+  const auto batch = wire::BatchView::parse(answer.records.value_or(ByteView{}));
+  if (!batch) return {FetchAction::Kind::kAskOffsets, -1, {}};
+  if (!batch->crc_matches())
+    return {FetchAction::Kind::kBackOff, -1, "the source sent a batch with a wrong checksum"};
+  return witnesses_[hearing_->left - 1].is_contradicted_by(*batch) ? drop_witness(batch->leader_epoch())
+                                                                   : trust_witness();
+}
+
+// The source has not returned the batch.
+FetchAction GatherSource::seek_witness(Offset start, Offset end) {
+  const Offset offset = witnesses_[hearing_->left - 1].offset;
+  if (offset < start) return trust_witness();
+  const bool is_after_fork = hearing_->left < witnesses_.size() && end <= offset;
+  if (is_after_fork || truncation_.is_cut(end <= offset)) return drop_witness(kNoLeaderEpoch);
+  return {FetchAction::Kind::kBackOff, -1,
+          fmt::format("the source does not return offset {}, which was read before; its log ends at {}",
+                      offset, end)};
+}
+
+// If the epoch was used again, nothing shows where in it the fork is. Reading too much loses nothing.
+FetchAction GatherSource::trust_witness() {
+  const Hearing heard = *std::exchange(hearing_, std::nullopt);
+  if (heard.left == witnesses_.size()) return {};
+  const Witness &same = witnesses_[heard.left - 1], &other = witnesses_[heard.left];
+  home_.keeper.note_change();
+  if (!heard.is_epoch_reused) return continue_at_fork(other.offset, same.epoch);
+  add_span(omitted_.repeated, {same.offset, other.offset});
+  return continue_at_fork(same.offset, kNoLeaderEpoch);
+}
+
+FetchAction GatherSource::drop_witness(LeaderEpoch epoch_there) {
+  truncation_ = {};
+  if (--hearing_->left > 0) {
+    hearing_->is_epoch_reused = epoch_there == witnesses_[hearing_->left - 1].epoch;
+    return {};
+  }
+  const Offset first = std::min(omitted_.began, witnesses_.front().offset);
+  add_span(omitted_.repeated, {first, witnesses_.front().offset});
+  home_.keeper.note_change();
+  return continue_at_fork(std::max(first, std::min(source_start_, witnesses_.front().offset)),
+                          kNoLeaderEpoch);
+}
+
+}  // namespace tributary::link

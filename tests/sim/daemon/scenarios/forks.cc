@@ -1,0 +1,127 @@
+// A region goes back to a copy of its disks, and gives the offsets that links have read to other records.
+#include "scenarios/archived.h"
+#include "scenarios/platform.h"
+
+namespace tributary::sim::daemon::forks {
+namespace {
+
+int below(int bound) { return static_cast<int>(os::chance().below(static_cast<uint64_t>(bound))); }
+
+// Writes the numbers from `next` on to both topics, in some batches.
+void write_some(const Platform& platform, int& next, int batches) {
+  for (; batches > 0; --batches) {
+    const Range values{next, next + 1 + below(8)};
+    for (const char* topic : {"orders", "bids"}) platform.at("eu").produce(topic, values);
+    next = values.end;
+  }
+}
+
+bool centre_has_all(const Platform& platform, const std::string& topic) {
+  return std::ranges::includes(platform.values("central", topic == "bids" ? topic : "eu.orders"),
+                               platform.values("eu", topic));
+}
+
+void await_copies(const Platform& platform) {
+  for (const char* topic : {"orders", "bids"}) EVENTUALLY(centre_has_all(platform, topic));
+}
+
+void start_region(const Platform& platform, const Platform::Disks& disks) {
+  platform.start_with(disks);
+  platform.at("eu").wait_until_healthy();
+}
+
+void mirror_goes_on_after_resume(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu"), central = platform.at("central");
+  eu.produce("orders", Range{0, 10});
+  const Platform::Disks copy = platform.take_disks("eu");
+  start_region(platform, copy);
+  eu.produce("orders", Range{10, 20});
+  central.expect_records("eu.orders", Range{0, 20});
+  platform.take_disks("eu");
+  start_region(platform, copy);
+  eu.produce("orders", Range{20, 50});
+  EVENTUALLY(has(platform.run("status").errors, "link resume eu --topic eu.orders"));
+  says(central.attempt("link resume eu"), 0, {"has lost from offset 10 on"});
+  central.expect_records("eu.orders", Range{0, 50});
+  says(platform.run("status", "--wait 1m"), 0);
+  says(platform.run("verify", "--deep"), 0);
+  const Outcome leftovers = platform.run("leftovers", "eu");
+  says(leftovers, 0, {"found 10 records"});
+  EXPECT(Json::parse(lines_of(leftovers.output).front()).at("value") == "10");
+}
+
+// A fetch at the last copied offset then returns nothing, and no error.
+void source_ends_one_record_early(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu"), central = platform.at("central");
+  const Platform::Disks copy = platform.take_disks("eu");
+  start_region(platform, copy);
+  for (const char* topic : {"orders", "bids"}) {
+    eu.produce(topic, Range{0, 9});
+    eu.produce(topic, Range{9, 10});
+  }
+  await_copies(platform);
+  central.tool("link pause eu");
+  platform.take_disks("eu");
+  start_region(platform, copy);
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{10, 19});
+  EVENTUALLY(central.attempt("link resume eu") && centre_has_all(platform, "orders"));
+  EVENTUALLY(platform.values("central", "bids") == sorted(Words(Range{0, 19})));
+}
+
+// The seed chooses which copy of the disks comes back, how much is written, and whether the link watches.
+// Whatever the region has arrives. A record arrives twice only if `verify` says so.
+void rollbacks_in_any_order(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator central = platform.at("central");
+  std::vector<Platform::Disks> copies;
+  int next = 0;
+  for (int step = 0; step < 4; ++step) {
+    write_some(platform, next, below(3));
+    if (below(3) > 0) await_copies(platform);
+    const bool is_paused = below(2) == 0;
+    if (is_paused) central.tool("link pause eu");
+    copies.push_back(platform.take_disks("eu"));
+    if (step > 0 && below(3) > 0)
+      copies.resize(static_cast<size_t>(1 + below(static_cast<int>(copies.size()) - 1)));
+    start_region(platform, copies.back());
+    write_some(platform, next, 1 + below(4));
+    EVENTUALLY(central.attempt("link resume eu") && centre_has_all(platform, "orders"));
+    await_copies(platform);
+  }
+  const Words orders = platform.values("central", "eu.orders"), bids = platform.values("central", "bids");
+  EXPECT(set_of(orders).size() == orders.size());
+  const Json audit = platform.run("verify", "--deep --output json").json();
+  if (set_of(bids).size() < bids.size()) EXPECT(audit.at("doubled") > 0);
+  EXPECT(audit.at("missing") == 0);
+}
+
+void group_configs_follow_the_source(Site& site) {
+  Platform platform(site);
+  platform.link()["groups"] = "work.*";
+  platform.link()["group_sync_ms"] = 1000;
+  platform.begin();
+  const Operator eu = platform.at("eu"), central = platform.at("central");
+  const auto here = [&](const char* group) { return central.tool("config list --group {}", group); };
+  central.tool("config set --group workers share.record.lock.duration.ms=44000");
+  for (const char* group : {"workers", "others"})
+    eu.tool("config set --group {} share.isolation.level=read_committed share.record.lock.duration.ms=33000",
+            group);
+  EVENTUALLY(has(here("workers"), "read_committed"));
+  EVENTUALLY(has(central.attempt("link describe eu --output json").output, "keeps its own"));
+  EXPECT(has(here("workers"), "44000") && !has(here("others"), "read_committed"));
+  eu.tool("config unset --group workers share.isolation.level share.record.lock.duration.ms");
+  EVENTUALLY(!has(here("workers"), "read_committed"));
+  EXPECT(has(here("workers"), "44000"));
+}
+
+const Subject kSubject("forks",
+                       {SCENARIO(mirror_goes_on_after_resume), SCENARIO(source_ends_one_record_early),
+                        SCENARIO(rollbacks_in_any_order), SCENARIO(group_configs_follow_the_source)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::forks
