@@ -28,7 +28,7 @@ users:
 acls:
   - {principal: User:bidder, operations: [write], topic: [bids, orders, payments]}
   - {principal: User:link-to-central, operations: [describe_configs], cluster: true}
-  - {principal: User:link-to-central, operations: [describe], group: billing-, pattern: prefixed}
+  - {principal: User:link-to-central, operations: [describe, describe_configs], group: billing-, pattern: prefixed}
   - {principal: User:link-to-central, operations: [read, describe_configs], topic: bids}
   - {principal: User:link-to-central, operations: [read, describe_configs], topic: orders}
   - {principal: User:link-to-central, operations: [read, describe_configs], topic: payments}

@@ -163,6 +163,7 @@ class PartitionUpload {
   bool has_progressed_ = false;     // since the last interval ended
   bool is_stalled_ = false;         // a whole interval has passed without progress, also behind a transaction
   int uploads_in_a_row_ = 0;
+  bool is_listing_owed_ = false;  // the log was empty, and the store is asked before the first upload
   bool is_submitted_ = false;
   bool is_in_interval_ = false;
 };

@@ -78,7 +78,6 @@ class GatherPartition final : public replica::ProgressObserver {
   PositionBatch name_all() const;
   SourceKey gathered_as(const SourceKey& source, Offset offset) const;
   void count_kept(std::vector<GatherStage::Pair>& pairs) const;
-  void add_new_witnesses(std::vector<GatherStage::Pair>& pairs) const;
   void assemble(std::vector<GatherStage::Pair>& pairs, Offset at, TimestampMs now);
 
   GatherTools& tools_;

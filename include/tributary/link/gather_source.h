@@ -94,7 +94,6 @@ class GatherSource final : public SourceTarget {
   Offset next() const override { return next_; }
   // Returns the source, or that of its ancestors, as which the first record from `offset` on was gathered.
   SourceKey gathered_as(Offset offset) const;
-  const Witnesses& witnesses() const { return witnesses_; }
   // Returns a position without records, from which this source could continue if the log had no other.
   SourcePosition stated() const;
   // The end of the source's records, or of what the flow takes of them. Some may wait behind an open
@@ -139,6 +138,7 @@ class GatherSource final : public SourceTarget {
   replica::FetchAction continue_at_fork(Offset fork, LeaderEpoch epoch);
   replica::FetchAction hear_witness(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction seek_witness(Offset start, Offset end);
+  Witnesses unwritten_witnesses(const wire::BatchView& batch) const;
   replica::FetchAction trust_witness();
   replica::FetchAction drop_witness(LeaderEpoch epoch_there);
   bool is_done() const { return flow_->end == done_until_ || (end_ >= 0 && next_ >= end_); }

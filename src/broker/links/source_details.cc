@@ -17,7 +17,7 @@ namespace {
 
 constexpr int64_t kDetailsTimeoutMs = 30'000, kStartsTimeoutMs = 5'000;
 constexpr int16_t kCreatesNoTopics = 4;  // the first version of Metadata that can say so
-constexpr size_t kMostTopicsAtOnce = 1000;
+constexpr size_t kMostTopicsAtOnce = 1000, kHoldKeys = 3;
 constexpr int8_t kOfTheTopicItself = 1;  // DYNAMIC_TOPIC_CONFIG
 constexpr int64_t kLatest = -1, kEarliest = -2;
 
@@ -79,7 +79,7 @@ void SourceDetails::ask(link::SourceCatalog& source, const Endpoint& any, Wanted
 
 void SourceDetails::resume() {
   if (!wanted_.configs.empty()) return ask_configs();
-  if (!wanted_.mirrors.empty()) return ask_mirrors();
+  if (std::exchange(wanted_.hold, false) || !wanted_.mirrors.empty()) return ask_mirrors();
   if (!wanted_.absent.empty()) return ask_absent();
   if (!offsets_.empty()) return ask_offsets();
   std::exchange(done_, nullptr)(true);
@@ -162,7 +162,7 @@ void SourceDetails::take_mirrors(const wire::DescribeConfigsResponse* answer) {
   if (answer == nullptr) return give_up();
   for (const auto& result : answer->results) {
     // Without the answer, a loop of links would go unseen.
-    if (result.error_code == ErrorCode::kClusterAuthorizationFailed) {
+    if (result.error_code == ErrorCode::kClusterAuthorizationFailed && names_.size() > kHoldKeys) {
       fault_ =
           "the source does not tell which of its topics are mirrors; grant the link's user DESCRIBE_CONFIGS "
           "on the cluster there";

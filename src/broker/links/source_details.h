@@ -25,6 +25,7 @@ class SourceDetails {
     std::vector<std::string> mirrors;  // to find out whether they are mirrors there
     std::set<std::string> ends = {}, starts = {};
     std::vector<std::string> absent = {};  // to find out why the source does not list them
+    bool hold = false;                     // whether the source is held; that also comes with any mirror
   };
 
   explicit SourceDetails(std::shared_ptr<net::PeerChannel> channel) : channel_(std::move(channel)) {}

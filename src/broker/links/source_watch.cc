@@ -140,7 +140,7 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
     if (wanted_.ends.contains(chosen.topic) && !topic.ends) wanted.ends.insert(chosen.topic);
     if (wanted_.starts.contains(chosen.topic)) wanted.starts.insert(chosen.topic);
   }
-  if (topics_.empty()) next_.hold.reset();  // it is asked for with the topics
+  wanted.hold = topics_.empty() || !wanted.absent.empty();  // a held source may lack the topics
   details_->ask(next_, address(), std::move(wanted), [this](bool all_answered) {
     fault_ = details_->fault();
     turn_ += !all_answered;

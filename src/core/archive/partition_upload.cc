@@ -18,7 +18,9 @@ void PartitionUpload::begin() {
   began_ns_ = waiting_since_ns_ = log_end_.at.monotonic_ns;
   // The high watermark of a new leader can lag. The records above it have waited for the old leader.
   due_ = log_end_;
-  if (log.end_offset() == 0) return set_next(0);  // a new partition needs no listing
+  // A new partition needs no listing. After its first epoch, a rollback of disks may have emptied it.
+  is_listing_owed_ = log.end_offset() == 0 && raw(host_.leader_epoch()) > 0;
+  if (log.end_offset() == 0) return set_next(0);
   waiting_bytes_ = log.size_bytes();
   is_submitted_ = true;
   host_.submit();
@@ -110,6 +112,7 @@ void PartitionUpload::submit_if_due() {
 
 Result<PartitionUpload::Task> PartitionUpload::next_task() {
   TRIBUTARY_ASSERT(is_submitted_, "a task is taken from a partition that was not submitted");
+  if (std::exchange(is_listing_owed_, false)) first_expected_ = *std::exchange(next_, std::nullopt);
   if (!next_) return take_over_task();
   note_deleted_by_retention();
   if (has_stable_records() || has_work_below_next()) return plan_upload();

@@ -116,7 +116,6 @@ Status GatherPartition::flush(TimestampMs now) {
   const storage::Log& log = home_.partition.log();
   const Offset begin = log.next_offset();
   count_kept(pairs);
-  add_new_witnesses(pairs);
   assemble(pairs, begin, now);
   const Status stored = home_.partition.append_copies(tools_.batches);
   // A failed write may have stored a part of the batches, up to the end of a segment.
@@ -202,20 +201,6 @@ void GatherPartition::count_kept(std::vector<GatherStage::Pair>& pairs) const {
       if (const auto* known = is_first ? table_.find(part.source) : nullptr)
         count->second = known->kept_count;
       part.kept_before = std::exchange(count->second, count->second + part.kept_count());
-    }
-  }
-}
-
-// No record of an epoch is in the log without its witness.
-void GatherPartition::add_new_witnesses(std::vector<GatherStage::Pair>& pairs) const {
-  for (GatherStage::Pair& pair : pairs) {
-    if (pair.position.is_complete()) continue;
-    for (SourcePosition& part : pair.position.sources) {
-      const auto* known = table_.find(part.source);
-      if (known != nullptr && !known->witnesses.empty() && known->witnesses.back().epoch == part.epoch)
-        continue;
-      if (const auto live = sources_.find(part.source); live != sources_.end())
-        part.witnesses = live->second->witnesses();
     }
   }
 }

@@ -27,6 +27,17 @@ void GatherSource::doubt_source() {
   hearing_ = Hearing{witnesses_.size()};
 }
 
+// No record of an epoch is in the log without its witness.
+Witnesses GatherSource::unwritten_witnesses(const wire::BatchView& batch) const {
+  const PositionTable::Stream* written = home_.table.find(key_);
+  if (written != nullptr && !written->witnesses.empty() &&
+      written->witnesses.back().epoch == batch.leader_epoch())
+    return {};
+  Witnesses all = witnesses_;
+  if (const auto witness = Witness::of(batch)) add_witness(all, *witness);
+  return all;
+}
+
 FetchAction GatherSource::hear_witness(const wire::FetchResponse::PartitionData& answer) {
   const auto batch = wire::BatchView::parse(answer.records.value_or(ByteView{}));
   if (!batch) return {FetchAction::Kind::kAskOffsets, -1, {}};
@@ -64,11 +75,15 @@ FetchAction GatherSource::drop_witness(LeaderEpoch epoch_there) {
     hearing_->is_epoch_reused = epoch_there == witnesses_[hearing_->left - 1].epoch;
     return {};
   }
-  const Offset first = std::min(omitted_.began, witnesses_.front().offset);
-  add_span(omitted_.repeated, {first, witnesses_.front().offset});
+  const Witness oldest = witnesses_.front();
+  const Offset first = std::min(omitted_.began, oldest.offset);
   home_.keeper.note_change();
-  return continue_at_fork(std::max(first, std::min(source_start_, witnesses_.front().offset)),
-                          kNoLeaderEpoch);
+  // An election leads to a higher epoch, and the source knows its own cuts. A rollback that far does not.
+  const LeaderEpoch now = epoch_there == kNoLeaderEpoch ? known_.leader : epoch_there;
+  if (first < oldest.offset && (now == kNoLeaderEpoch || now > witnesses_.back().epoch))
+    return continue_at_fork(oldest.offset, oldest.epoch);
+  add_span(omitted_.repeated, {first, oldest.offset});
+  return continue_at_fork(std::max(first, std::min(source_start_, oldest.offset)), kNoLeaderEpoch);
 }
 
 }  // namespace tributary::link

@@ -113,6 +113,9 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch, int64_t rewind, T
   rewinds_ = next >= 0 && rewind < known_.rewind.number;
   rewind_ = std::max(rewind, known_.rewind.number);
   if (const PositionTable::Stream* written = home_.table.find(key_)) witnesses_ = written->witnesses;
+  if (const SourcePosition* staged = home_.stage.last_of(key_);
+      staged != nullptr && !staged->witnesses.empty())
+    witnesses_ = staged->witnesses;
   rewinds_ ? resume_from(-1, kNoLeaderEpoch) : resume_from(next, epoch);
   omitted_ = omitted;
   if (rewinds_) {
@@ -520,7 +523,8 @@ SourcePosition GatherSource::position_behind(const wire::BatchView& batch) const
           .kept = {},
           .origins = {},
           .rewind = rewind_,
-          .omitted = omitted_};
+          .omitted = omitted_,
+          .witnesses = unwritten_witnesses(batch)};
 }
 
 void GatherSource::count(uint64_t seen, uint64_t kept) {

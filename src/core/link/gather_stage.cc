@@ -108,6 +108,7 @@ SourcePosition& GatherStage::part_for(const SourcePosition& from, Offset offset)
       parts.back().origins != from.origins || parts.back().rewind != from.rewind ||
       parts.back().omitted != from.omitted || parts.back().next > offset)
     parts.push_back(from);
+  parts.back().witnesses = from.witnesses;
   return parts.back();
 }
 

@@ -97,6 +97,31 @@ void Copy::note_missed(Range offsets) {
   if (tally != tallies_.end()) tally->missed += offsets.size();
 }
 
+// A link compares its source with its copy only while it runs. The source's end is read after the link's
+// position, so it is lower only if records were lost there.
+Status Copy::check_source_is_the_same() {
+  constexpr Offset kLastOffsets = 100;
+  const ops::LinkPartition* partition = status();
+  const bool is_copying = partition != nullptr && partition->reason.empty() &&
+                          (partition->state == "mirroring" || partition->state == "gathering");
+  if (is_final_) return {};
+  if (reached_ > log_.end) {
+    const Logs now = route_.source.logs({id_.first});
+    TRIBUTARY_ASSIGN(const Log log, Result<Log>(now.at(id_)));
+    if (log.end < reached_)
+      return fail(Errc::kBusy,
+                  fmt::format("the source's log ends at offset {}, but the link has read up to {}; {}",
+                              log.end, reached_, standstill()));
+  }
+  const Range last = judged().within({reached_ - kLastOffsets, reached_});
+  if (is_copying || route_.scope.is_deep || last.empty()) return {};
+  Ledger ledger(last);
+  TRIBUTARY_TRY(compare(ledger));
+  return ledger.has_debts()
+             ? fail(Errc::kBusy, "the source has other records than the link has read; --deep names them")
+             : Status{};
+}
+
 // The offsets that the link has not passed.
 void Copy::check_rest() {
   if (is_final_) return;
@@ -186,7 +211,7 @@ void Copy::check() {
     tallies_.push_back({subject_, archive::floor_to_hour(hour.time, {}), hour.offsets,
                         hour.offsets.within(judged()).size()});
   check_late_start();
-  if (const Status checked = check_passed(); !checked)
+  if (const Status checked = check_passed().and_then([this] { return check_source_is_the_same(); }); !checked)
     report(Kind::kUnchecked, Stage::kCentre, judged(), checked.error().message);
   check_rest();
   std::ranges::move(tallies_, std::back_inserter(route_.audit.flows));

@@ -88,6 +88,7 @@ class Copy {
   std::string standstill() const;
   Offset first_owed() const;
   void check_late_start();
+  Status check_source_is_the_same();
   void check_rest();
   Result<Range> not_expired(Range deleted);
   Status check_passed();

@@ -20,12 +20,17 @@ class LeftoverReader {
       if (record.link == lost_.place().name && target.topic(name) != nullptr)
         TRIBUTARY_TRY(read_mirror(target, name, record));
     }
-    TRIBUTARY_ASSIGN(const auto gathered, gathered_topics(target));
+    TRIBUTARY_ASSIGN(const auto status, ops::find_link(target.session(), lost_.place().name));
+    TRIBUTARY_ASSIGN(const auto gathered, gathered_topics(target, status));
     for (const auto& [id, log] : target.logs(gathered)) {
       if (!log) return tl::unexpected(log.error());
       TRIBUTARY_TRY(read_gathered(target, id, *log));
     }
-    return {};
+    if (status.state == "running") return {};
+    return fail(
+        Errc::kBusy,
+        fmt::format("its link is {}, so it may have more of them; see 'tributary link describe {}' there",
+                    status.state, status.name));
   }
 
   int64_t count() const { return std::ssize(taken_); }
@@ -56,8 +61,7 @@ class LeftoverReader {
     return {};
   }
 
-  Result<std::set<std::string>> gathered_topics(Side& target) {
-    TRIBUTARY_ASSIGN(const auto status, ops::find_link(target.session(), lost_.place().name));
+  Result<std::set<std::string>> gathered_topics(Side& target, const ops::LinkStatus& status) {
     TRIBUTARY_ASSIGN(const auto link, link::parse_link(status.name, json_text(status.definition)));
     std::set<std::string> names;
     for (const link::FlowDefinition& flow : link.flows) {
@@ -145,7 +149,7 @@ Result<int64_t> read_leftovers(const std::vector<Place>& places, const Place& lo
     Side target(place);
     const Status read = reader.read(target);
     if (!read && read.error().code == Errc::kCancelled) return tl::unexpected(read.error());
-    if (!read) report.failure("cannot read the copies in " + place.name, read.error().message);
+    if (!read) report.failure("the copies in " + place.name, read.error().message);
   }
   return reader.count();
 }

@@ -126,8 +126,13 @@ void GatherRun::heal() {
 
 bool GatherRun::has_caught_up() const {
   return std::ranges::all_of(clusters_, [](const Cluster& cluster) {
-    return std::ranges::all_of(
-        cluster.feeds, [](const Feed& feed) { return feed.source->next() == feed.log->log().end_offset(); });
+    return std::ranges::all_of(cluster.feeds, [](const Feed& feed) {
+      // After a cut, the position can be at the end by chance. The next fetch shows that.
+      const storage::Log& log = feed.log->log();
+      const LeaderEpoch epoch = feed.source->stated().epoch;
+      return feed.source->next() == log.end_offset() &&
+             (epoch == kNoLeaderEpoch || log.end_offset_for_epoch(epoch).end_offset >= log.end_offset());
+    });
   });
 }
 

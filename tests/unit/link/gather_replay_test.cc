@@ -30,7 +30,10 @@ class GatherReplayTest : public test::GatherFixture {
     for (int terms = 0; terms < 20; ++terms) {
       lead();
       GatherSource& target = add("t", flow);
-      if (settle(source_, target, target.begin(), at_time).kind == Kind::kFetch) fetch(source_, target, 1);
+      const Offset before = target.next();
+      for (int fetches = 0; fetches < 2 && target.next() == before;
+           ++fetches)  // the first one may only compare
+        if (settle(source_, target, target.begin(), at_time).kind == Kind::kFetch) fetch(source_, target, 1);
       now_ += 10'000;
       flush();
     }

@@ -55,13 +55,14 @@ void report_finding(Report& report, const audit::Finding& finding) {
                                           : fmt::format("link {} -> {}", subject.link, subject.target);
   if (!subject.topic.empty()) what += ", " + subject.topic;
   if (subject.partition >= 0) what += fmt::format("-{}", subject.partition);
-  if (!subject.into.empty() && subject.into != subject.topic) what += " into " + subject.into;
   std::string offsets;
   if (!finding.offsets.empty())
     offsets = fmt::format(" offsets {} to {}", finding.offsets.from, finding.offsets.until - 1);
   if (finding.records) offsets += fmt::format(" ({} records)", *finding.records);
+  const bool is_renamed = !subject.into.empty() && subject.into != subject.topic;
   report.failure(what,
-                 printable(fmt::format("{}{}: {}", audit::name_of(finding.kind), offsets, finding.reason)));
+                 printable(fmt::format("{}{}: {}{}", audit::name_of(finding.kind), offsets, finding.reason,
+                                       is_renamed ? " (target: " + subject.into + ")" : "")));
 }
 
 Result<std::vector<audit::Place>> read_places(Session& session, const PlatformOptions& options) {

@@ -229,6 +229,7 @@ Result<std::vector<RestoredRecords>> await_restores(Session& session, const Rest
 
 void note_next_steps(Session& session, const RestoreOptions& options, const RestoreOrders& orders) {
   const auto is_running = [](const RestoreOrder& order) { return order.stage != RestoreOrder::Stage::kDone; };
+  if (options.is_recovery) return;  // it has a summary
   if (std::ranges::none_of(orders, is_running))
     return session.report.note("an earlier command has restored this already");
   if (!options.wait)
@@ -238,7 +239,7 @@ void note_next_steps(Session& session, const RestoreOptions& options, const Rest
       options.configs, [](const std::string& config) { return config.starts_with("retention."); });
   if (!options.all && !has_retention)
     session.report.note("the records do not expire; set retention.ms when you know how long to keep them");
-  if (options.all && !has_retention && !options.is_recovery)
+  if (options.all && !has_retention)
     session.report.note(
         "the topics have their retention again, which deletes older records that the archive has");
 }

@@ -100,6 +100,44 @@ void rollbacks_in_any_order(Site& site) {
   EXPECT(audit.at("missing") == 0);
 }
 
+// The link is paused, so only `verify` can notice.
+void verify_notices_a_rollback_before_the_link(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  const Platform::Disks copy = platform.take_disks("eu");
+  start_region(platform, copy);
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{0, 20});
+  await_copies(platform);
+  platform.at("central").tool("link pause eu");
+  platform.take_disks("eu");
+  start_region(platform, copy);
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{20, 25});
+  for (const char* options : {"", "--deep"})
+    EXPECT(count_of(platform.run("verify", options).errors, "ends at offset 5, but the link has read") == 2);
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{25, 40});
+  EXPECT(count_of(platform.run("verify").errors, "has other records than the link has read") == 2);
+  says(platform.run("leftovers", "eu"), 1, {"its link is paused"});
+}
+
+void archive_keeps_one_history_of_an_empty_partition(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  const Platform::Disks copy = platform.take_disks("eu");
+  start_region(platform, copy);
+  eu.produce("orders", Range{0, 3});
+  platform.wait_until_archived("eu");
+  platform.take_disks("eu");
+  start_region(platform, copy);
+  for (int number = 10; number < 15; ++number) eu.produce("orders", Range{number, number + 1});
+  status_says(eu, 1, {"rolled back"});
+  platform.start_empty("eu");
+  platform.run("recover", "eu --timeout 5s");
+  EXPECT(eu.read("orders") == Words(Range{0, 3}));
+}
+
 void group_configs_follow_the_source(Site& site) {
   Platform platform(site);
   platform.link()["groups"] = "work.*";
@@ -121,7 +159,9 @@ void group_configs_follow_the_source(Site& site) {
 
 const Subject kSubject("forks",
                        {SCENARIO(mirror_goes_on_after_resume), SCENARIO(source_ends_one_record_early),
-                        SCENARIO(rollbacks_in_any_order), SCENARIO(group_configs_follow_the_source)});
+                        SCENARIO(rollbacks_in_any_order), SCENARIO(verify_notices_a_rollback_before_the_link),
+                        SCENARIO(archive_keeps_one_history_of_an_empty_partition),
+                        SCENARIO(group_configs_follow_the_source)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::forks

@@ -135,6 +135,7 @@ void brokers_hang_where_the_command_begins(Site& site) {
 void restarted_without_leaders(Site& site) {
   site.form();
   site.tool("topic create orders");
+  site.wait_until_healthy();
   site.kill({2});
   site.produce("orders", Range{0, 100});
   site.kill({1, 3});

@@ -75,7 +75,7 @@ void source_is_rolled_back(Site& site) {
   site.start_alone(1);
   source.produce("orders", Range{1000, 1020});
   os::heal_network();
-  expect_failure(site, "the source's log was truncated");
+  expect_failure(site, "it was truncated or created again");
 }
 
 // Without a third replica, the new leader keeps the high watermark of its checkpoint.

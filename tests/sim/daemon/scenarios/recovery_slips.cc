@@ -118,6 +118,19 @@ void region_gets_its_archive_late(Site& site) {
   says(platform.run("verify", "--deep"), 0);
 }
 
+void held_source_without_its_topics_has_not_deleted_them(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  platform.cluster("eu")["topics"] = {{"clicks", {{"partitions", 1}}}};
+  platform.link()["flows"][0]["topics"] = "bid.*";
+  platform.link()["flows"][1]["topics"] = "order.*";
+  platform.render();
+  platform.lose("eu");
+  site.start(Platform::nodes("eu"));
+  EVENTUALLY(platform.at("central").json("link describe eu").at("state") == "held");
+  EXPECT(!has(platform.run("status").errors, "waive"));
+}
+
 // The first time they cannot reach the archive, and only the centre knows that they were replaced.
 void old_machines_return(Site& site) {
   Platform platform(site);
@@ -255,6 +268,7 @@ const Subject kSubject("recovery-slips",
                        {SCENARIO(abandoned_command), SCENARIO(damaged_topic_blocks_no_other),
                         SCENARIO(id_of_another_cluster), SCENARIO(centre_with_a_new_id),
                         SCENARIO(centre_gets_its_archive_late), SCENARIO(region_gets_its_archive_late),
+                        SCENARIO(held_source_without_its_topics_has_not_deleted_them),
                         SCENARIO(old_machines_return), SCENARIO(expired_and_trimmed_records_stay_away),
                         SCENARIO(deleted_declarations_stay_deleted), SCENARIO(each_kind_of_config_comes_back),
                         SCENARIO(job_repeats_the_input_of_a_torn_transaction),

@@ -267,7 +267,6 @@ void expect_jobs(Worker& worker, const Words& wanted) {
   EXPECT(got == wanted);
 }
 
-// The recovered group has lost its configs, so without a start offset it would begin at the end.
 void region_is_recovered(Site& site) {
   Platform platform(site);
   begin_with_jobs(platform);
@@ -277,7 +276,7 @@ void region_is_recovered(Site& site) {
   platform.wait_until_archived("eu");
   start_empty(site, platform, "eu");
   platform.at("eu").produce("jobs", Range{100, 110});
-  says(platform.run("recover", "eu"), 0, {"no configs of share groups", "workers"});
+  says(platform.run("recover", "eu"), 0);
   Worker second(connect_to(site, 1));
   expect_jobs(second, Range{40, 110});
   EXPECT(second.accept(40, 69));

@@ -232,6 +232,7 @@ void voter_without_the_role(Site& site) {
 void wiped_without_id_counts_as_a_lost_disk(Site& site) {
   site.form();
   site.tool("topic create orders");
+  site.wait_until_healthy();
   site.kill({2});
   site.produce("orders", kRecords);
   site.kill({1, 3});

@@ -109,7 +109,7 @@ TEST_P(ArchiverTest, TopicWithoutRecords_HasAManifestThatFollowsItsSettings) {
   set_configs(client, kTopicConfigs, "t", {{"retention.ms", "77000"}});
   ASSERT_TRUE(eventually([&] { return keys_with("/topic-").size() == 2; }));
   const auto newest = store_.objects().at(keys_with("/topic-").back());
-  EXPECT_EQ(as_text(newest), R"({"configs":{"retention.ms":"77000"},"partitions":3})");
+  EXPECT_EQ(as_text(newest), R"({"configs":{"retention.ms":"77000"},"partitions":3,"replicas":1})");
 }
 
 // Another broker may have stored the setting meanwhile.

@@ -120,7 +120,8 @@ TEST_P(RestoreTest, ManifestOfTheCopy_NamesItsOrigin) {
   ASSERT_TRUE(client.call<wire::DeleteTopicsResponse>(delete_request("copy"), 6));
   const Topic other = create_topic(client, "copy");
   ASSERT_TRUE(eventually([&] { return !newest_manifest(other.id).empty(); }));
-  EXPECT_EQ(newest_manifest(other.id), R"({"configs":{},"partitions":1})") << "it only has the same name";
+  EXPECT_EQ(newest_manifest(other.id), R"({"configs":{},"partitions":1,"replicas":1})")
+      << "it only has the same name";
 }
 
 // The topic is archived after the cleaner has removed offsets 0 and 1, and 3 and 4.
