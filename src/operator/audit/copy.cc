@@ -206,7 +206,7 @@ Status Copy::check_passed() {
 
 void Copy::check() {
   if (!obstacle_.empty())
-    return report(Kind::kUnchecked, Stage::kLink, log_.span, fmt::format("{}; {}", obstacle_, standstill()));
+    return report(Kind::kUnchecked, Stage::kLink, reach(), fmt::format("{}; {}", obstacle_, standstill()));
   for (const Log::Hour& hour : log_.hours)
     tallies_.push_back({subject_, archive::floor_to_hour(hour.time, {}), hour.offsets,
                         hour.offsets.within(judged()).size()});

@@ -337,6 +337,19 @@ void source_of_a_mirror_is_deleted_early(Site& site) {
   EXPECT(says(platform.run("verify"), 1, {"orders-0: missing offsets 10 to 11"}));
 }
 
+void records_expire_while_their_mirror_has_another_topic(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.centre.expect_records("eu.orders", Range{0, 10});
+  platform.eu.tool("topic delete orders");
+  platform.eu.tool("topic create orders -p 1");
+  platform.eu.wait_until_healthy();
+  platform.eu.produce("orders", Range{10, 20});
+  platform.eu.tool("topic trim-prefix orders -p 0 -o 3 --no-confirm");
+  EXPECT(says(platform.run("verify"), 1, {"orders-0: unchecked offsets 0 to 9"}));
+}
+
 void files_of_a_gathered_topic_are_lost(Site& site) {
   Owing platform(site);
   platform.use_archive("bids");
@@ -419,6 +432,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(flow_began_at_the_end_by_mistake),
                                        SCENARIO(reading_the_archive_hides_no_earlier_loss),
                                        SCENARIO(source_of_a_mirror_is_deleted_early),
+                                       SCENARIO(records_expire_while_their_mirror_has_another_topic),
                                        SCENARIO(files_of_a_gathered_topic_are_lost),
                                        SCENARIO(failback_names_groups_that_stay_behind),
                                        SCENARIO(files_of_a_late_hour_are_lost),
