@@ -71,12 +71,14 @@ void Planner::open_account(const PlannedTopic& planned) {
   if (!there.id.is_zero()) present.topic_id = there.id;
   present.partitions = std::max(present.partitions, static_cast<int32_t>(there.partitions.size()));
   if (present.starts) present.starts->resize(static_cast<size_t>(present.partitions), 0);
+  if (!here_.image.find_topic(planned.into)) present.starts.reset();  // copying has to begin again
   present.gone_ms = 0;
   present.is_hidden = false;
   all.push_back(std::move(present));
 }
 
-// Whoever has deleted the target wants it filled with what the source has now.
+// Whoever has deleted the target wants it filled with what the source has now. A source that has gone before
+// that could begin stays owed.
 void Planner::bind_account(Account& account, const PlannedTopic& planned, const control::TopicImage& topic) {
   const MirrorTopic* record = here_.mirrors.find(topic.name);
   const bool is_restored_mirror = record != nullptr && record->is_restored &&
@@ -85,8 +87,10 @@ void Planner::bind_account(Account& account, const PlannedTopic& planned, const 
       !account.into_id.is_zero() && account.into_id != topic.id && !is_restored_mirror &&
       std::ranges::count(lineage_here(topic), account.into_id, &Ancestor::topic_id) == 0;
   if (is_other_target) {
-    const Generation& last = account.generations.back();
-    account = {{}, {Generation{last.cluster_id, last.topic_id, last.partitions}}, {}, here_.now_ms};
+    std::vector<Generation> owed = std::move(account.generations);
+    owed.back() = {owed.back().cluster_id, owed.back().topic_id, owed.back().partitions};
+    std::erase_if(owed, [](const Generation& one) { return one.starts.has_value(); });
+    account = {{}, std::move(owed), {}, here_.now_ms};
     drop_gaps(account_name(planned));
   }
   account.into_id = topic.id;
@@ -198,8 +202,9 @@ void Planner::close_accounts() {
   bool are_all_open = true;
   for (auto& [name, account] : accounts_) {
     if (!chosen_.contains(name)) {
-      const bool is_owed =
-          !source_.topics.contains(name.topic) && here_.image.find_topic(name.into) && is_selected(name);
+      const bool is_uncopied = !account.generations.back().starts;
+      const bool is_owed = !source_.topics.contains(name.topic) && is_selected(name) &&
+                           (is_uncopied || here_.image.find_topic(name.into));
       is_owed ? miss_source(name, account) : account.generations.clear();
     }
     settle_generations(name, account);

@@ -110,11 +110,12 @@ Result<Offset> mirrored_end(Route& route, const Subject& subject) {
   return route.target.mirror(subject.into)->shifts_of(subject.partition).there(log.end);
 }
 
-// Whoever deletes a mirror, or promotes it, gives up what it lacks.
-bool is_still_owed(const Route& route, const OwedTopic& owed, const Uuid& id) {
+// Whoever deletes a mirror, or promotes it, gives up what it lacks. That does not cover a topic whose copy
+// had not begun.
+bool is_still_owed(const Route& route, const OwedTopic& owed, const link::Generation& generation) {
   const link::MirrorTopic* mirror = route.target.mirror(owed.into);
-  return owed.flow->mode == link::FlowMode::kGather ||
-         (mirror != nullptr && mirror->topic_id == id && link::is_copied(mirror->state) &&
+  return owed.flow->mode == link::FlowMode::kGather || !generation.starts ||
+         (mirror != nullptr && mirror->topic_id == generation.topic_id && link::is_copied(mirror->state) &&
           route.target.topic(owed.into) != nullptr);
 }
 
@@ -173,7 +174,7 @@ std::vector<GoneTopic> find_gone_topics(Route& route, const link::LinkDefinition
     const auto owed = std::ranges::find(selected, name.into, &OwedTopic::into);
     if (owed == selected.end()) continue;
     for (const link::Generation& one : account.generations) {
-      if (is_still_owed(route, *owed, one.topic_id) && !lives_on(route.source, name.topic, one.topic_id) &&
+      if (is_still_owed(route, *owed, one) && !lives_on(route.source, name.topic, one.topic_id) &&
           !route.accounts.waiver.covers(one.gone_ms))
         gone.push_back({*owed, one});
     }

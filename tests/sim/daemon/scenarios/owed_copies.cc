@@ -350,6 +350,28 @@ void records_expire_while_their_mirror_has_another_topic(Site& site) {
   EXPECT(says(platform.run("verify"), 1, {"orders-0: unchecked offsets 0 to 9"}));
 }
 
+// The deleted mirror waits for a restore, and its source is replaced meanwhile.
+void source_is_deleted_while_its_mirror_is_missing(Site& site) {
+  Owing platform(site);
+  platform.use_archive();
+  platform.link()["flows"][1]["retention_ms"] = -1;
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.centre.expect_records("eu.orders", Range{0, 10});
+  platform.wait_until_archived("central");
+  platform.eu.tool("topic trim-prefix orders -p 0 -o 3 --no-confirm");
+  platform.centre.tool("topic delete eu.orders");
+  EVENTUALLY(has(platform.run("status").errors, "tributary restore eu.orders"));
+  platform.eu.produce("orders", Range{10, 12});
+  platform.eu.tool("topic delete orders");
+  os::sleep(3 * kSecond);
+  platform.eu.tool("topic create orders -p 1");
+  EVENTUALLY(platform.centre.attempt("topic describe eu.orders"));
+  THROUGHOUT(3 * kSecond, says(platform.run("verify"), 1, {"orders-0: missing offsets 0 to 11"}));
+  platform.centre.tool("link waive eu");
+  EVENTUALLY(platform.run("verify"));
+}
+
 void files_of_a_gathered_topic_are_lost(Site& site) {
   Owing platform(site);
   platform.use_archive("bids");
@@ -433,6 +455,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(reading_the_archive_hides_no_earlier_loss),
                                        SCENARIO(source_of_a_mirror_is_deleted_early),
                                        SCENARIO(records_expire_while_their_mirror_has_another_topic),
+                                       SCENARIO(source_is_deleted_while_its_mirror_is_missing),
                                        SCENARIO(files_of_a_gathered_topic_are_lost),
                                        SCENARIO(failback_names_groups_that_stay_behind),
                                        SCENARIO(files_of_a_late_hour_are_lost),
