@@ -49,6 +49,8 @@ class SpanReader {
   bool has_open_end() const { return has_open_end_; }
   // Tombstones from this offset on may be missing, although the span has earlier records. Null: none are.
   std::optional<Offset> compacted_from() const { return compacted_from_; }
+  // The span has records from this offset on that a rollback has removed from the log. See mark_diverged().
+  std::optional<Offset> diverged_from() const { return diverged_from_; }
   // The timestamps of missing records are unknown. So this has each gap that may have had records of the
   // span.
   const std::vector<OffsetRange>& gaps() const { return gaps_; }
@@ -66,7 +68,7 @@ class SpanReader {
   const PartitionAddress address_;
   const TimeSpan span_;
   const std::optional<Retained> retained_;
-  std::optional<Offset> compacted_from_;
+  std::optional<Offset> compacted_from_, diverged_from_;
   bool is_located_ = false, has_open_end_ = false;
   Timeline timeline_;
   Offset begin_ = 0, end_ = 0;

@@ -46,6 +46,16 @@ struct OffsetSpan {
 // Joins it to the last span if they touch, and keeps only the last few.
 void add_span(std::vector<OffsetSpan>& spans, OffsetSpan span);
 
+// The source had lost the records from `offset` on that were read before, and the flow went on there.
+struct Fork {
+  int64_t number = 0;  // counts those of this source, from 1
+  Offset offset = 0;
+  bool operator==(const Fork&) const = default;
+};
+
+// Keeps only the last few.
+void add_fork(std::vector<Fork>& forks, Offset offset);
+
 // What a flow leaves out of a source since it began or was rewound, and what an audit has to know.
 struct Omissions {
   int64_t lost_offsets = 0;  // the source no longer had them; only a replay keeps this count
@@ -55,6 +65,7 @@ struct Omissions {
   Offset began = 0;                       // the first offset that the flow has read
   std::vector<OffsetSpan> missed = {};    // the source no longer had them
   std::vector<OffsetSpan> repeated = {};  // a rewind or a fork has had them read again
+  std::vector<Fork> forks = {};
   bool operator==(const Omissions&) const = default;
 };
 

@@ -106,10 +106,12 @@ struct SpanFinding {  // it has one of these; the offsets come last in each part
   bool open_end = false;
   std::optional<Offset> compacted = {};  // see archive::mark_compacted()
   std::optional<Range> offsets = {};
-  TimestampMs latest = 0;  // of the last object
+  TimestampMs latest = 0;               // of the last object
+  std::optional<Offset> diverged = {};  // see archive::mark_diverged()
 
   void fields(auto& f) {
     if (f.has(compacted.has_value())) f("compacted_from", compacted);
+    if (f.has(diverged.has_value())) f("diverged_from", diverged);
     if (f.has(!damage.empty())) f("damage", damage);
     if (f.has(gap.has_value())) f("gap", gap);
     if (f.has(open_end)) f("open_end", open_end);

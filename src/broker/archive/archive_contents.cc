@@ -74,7 +74,8 @@ Status add_span(archive::SpanReader& reader, const archive::RecordedEnds& record
   const auto pieces = reader.timeline().pieces();
   items.push_back({.partition = partition,
                    .offsets = reports::Range{reader.begin(), reader.end()},
-                   .latest = pieces.empty() ? 0 : pieces.back().object.latest});
+                   .latest = pieces.empty() ? 0 : pieces.back().object.latest,
+                   .diverged = reader.diverged_from()});
   return {};
 }
 

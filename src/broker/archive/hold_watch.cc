@@ -111,13 +111,15 @@ void HoldWatch::announce() {
   job_.run_now();
 }
 
-// If the store fails, its own check reports that.
+// If the store fails, its own check reports that. The pause leaves time for the request, so that a replaced
+// cluster is held within one interval.
 void HoldWatch::run() {
   Lock asking(asking_);
   const Status asked = ask_store();
   asking.unlock();
   report();
-  job_.run_after(asked ? service_.interval.load() : std::min(service_.interval.load(), kHoldRetry));
+  const auto pause = service_.interval.load() * 9 / 10;
+  job_.run_after(asked ? pause : std::min(pause, kHoldRetry));
 }
 
 void HoldWatch::report() {

@@ -53,15 +53,27 @@ void GroupConfigReplicator::begin() {
       kListsGroupConfigs);
 }
 
-// The link reports a source that does not answer, or that hides the configs of the cluster.
+// The link reports a source that does not answer. The source does not list a group whose last config is
+// deleted, so those that have configs here are asked for too.
 void GroupConfigReplicator::take(const wire::ListConfigResourcesResponse* answer) {
-  if (answer == nullptr || answer->error_code != wire::ErrorCode::kNone) return rest();
+  if (answer == nullptr) return rest();
+  notes_.clear();
+  groups_.clear();
+  if (answer->error_code != wire::ErrorCode::kNone) {
+    notes_["configs"] = fmt::format(
+        "they are not copied, because the source answers {} when they are listed. The link's user needs "
+        "DESCRIBE_CONFIGS on the cluster there",
+        wire::error_name(answer->error_code));
+    return next_groups();
+  }
   std::set<std::string> groups;
   for (const auto& one : answer->config_resources)
     if (patterns_.match(one.resource_name)) groups.emplace(one.resource_name);
-  groups.merge(configs_.groups());  // the source does not list those whose last config is deleted
+  for (const auto& [resource, configs] : image_->configs())
+    if (resource.type == control::ResourceType::kGroup && patterns_.match(resource.name))
+      groups.insert(resource.name);
+  groups.merge(configs_.groups());
   groups_.assign(groups.begin(), groups.end());
-  notes_.clear();
   next_groups();
 }
 

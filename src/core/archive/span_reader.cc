@@ -48,6 +48,7 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
   const auto compacted = stored.compacted.upper_bound(begin_);
   compacted_from_.reset();
   if (compacted != stored.compacted.end() && compacted->first < end_) compacted_from_ = compacted->first;
+  diverged_from_ = stored.diverged < end_ ? stored.diverged : std::nullopt;
   is_located_ = true;
   return {};
 }

@@ -14,6 +14,8 @@ FetchAction GatherSource::continue_at_fork(Offset fork, LeaderEpoch epoch) {
   const std::string why =
       fmt::format("the source lost offsets {} to {} after they were read", end, next_ - 1);
   counters_.orphans.add_unshared(static_cast<uint64_t>(next_ - end));
+  if (end < next_) add_fork(omitted_.forks, end);
+  home_.keeper.note_change();
   letters_end_ = -1;
   resume_from(end, epoch);
   continue_ancestors();
@@ -63,7 +65,6 @@ FetchAction GatherSource::trust_witness() {
   const Hearing heard = *std::exchange(hearing_, std::nullopt);
   if (heard.left == witnesses_.size()) return {};
   const Witness &same = witnesses_[heard.left - 1], &other = witnesses_[heard.left];
-  home_.keeper.note_change();
   if (!heard.is_epoch_reused) return continue_at_fork(other.offset, same.epoch);
   add_span(omitted_.repeated, {same.offset, other.offset});
   return continue_at_fork(same.offset, kNoLeaderEpoch);
@@ -77,7 +78,6 @@ FetchAction GatherSource::drop_witness(LeaderEpoch epoch_there) {
   }
   const Witness oldest = witnesses_.front();
   const Offset first = std::min(omitted_.began, oldest.offset);
-  home_.keeper.note_change();
   // An election leads to a higher epoch, and the source knows its own cuts. A rollback that far does not.
   const LeaderEpoch now = epoch_there == kNoLeaderEpoch ? known_.leader : epoch_there;
   if (first < oldest.offset && (now == kNoLeaderEpoch || now > witnesses_.back().epoch))

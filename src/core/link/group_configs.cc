@@ -16,6 +16,7 @@ std::string GroupConfigs::follow(const std::string& group, const control::Config
                                  const control::ConfigMap& here, std::vector<Change>& changes) {
   std::map<std::string, Copied>& known = copied_[group];
   for (const auto& [name, value] : there) known.try_emplace(name);
+  for (const auto& [name, value] : here) known.try_emplace(name);
   std::string differing;
   for (const auto& [name, copied] : std::exchange(known, {})) {
     const auto theirs = config_in(there, name), ours = config_in(here, name);
@@ -24,7 +25,7 @@ std::string GroupConfigs::follow(const std::string& group, const control::Config
     } else if (!ours || ours == copied.seen || ours == copied.sent) {
       changes.push_back({group, name, theirs});
       known[name] = {ours, theirs};
-    } else if (theirs) {
+    } else {
       differing = name;
     }
   }

@@ -79,8 +79,7 @@ class OrderPlanner {
       }
       why = fmt::format(
           "partition {} waits for its replicas, or for an open transaction to end or time out. 'tributary "
-          "txn "
-          "list -t {}' shows open transactions, and 'tributary txn abort ID' ends one",
+          "txn list -t {}' shows open transactions, and 'tributary txn abort ID' ends one",
           index, topic.name);
     }
     if (std::ranges::count(ends, -1) == 0) return ends;

@@ -79,6 +79,8 @@ std::optional<SourcePosition> read_source(const Wire::SourcePosition& from) {
   position.done_until = from.done_until;
   position.omitted = {from.lost_offsets, from.older_than,         from.older_until,
                       from.began,        read_spans(from.missed), read_spans(from.repeated)};
+  for (size_t i = 1; i < from.forks.size(); i += 2)
+    position.omitted.forks.push_back({from.forks[i - 1], from.forks[i]});
   position.kept_before = from.kept_before;
   for (auto rest = std::span(from.witnesses); rest.size() >= 4; rest = rest.subspan(4))
     position.witnesses.push_back({rest[0], LeaderEpoch{static_cast<int32_t>(rest[1])}, rest[2], rest[3]});
@@ -115,6 +117,12 @@ void add_span(std::vector<OffsetSpan>& spans, OffsetSpan span) {
   spans.push_back(span);
 }
 
+void add_fork(std::vector<Fork>& forks, Offset offset) {
+  constexpr size_t kMostForks = 8;  // each position has them
+  forks.push_back({forks.empty() ? 1 : forks.back().number + 1, offset});
+  if (forks.size() > kMostForks) forks.erase(forks.begin());
+}
+
 int64_t SourcePosition::kept_count() const {
   int64_t count = 0;
   for (const KeptRun& run : kept) count += run.count;
@@ -148,6 +156,10 @@ std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_
     out.began = source.omitted.began;
     write_spans(source.omitted.missed, out.missed);
     write_spans(source.omitted.repeated, out.repeated);
+    for (const Fork& fork : source.omitted.forks) {
+      out.forks.push_back(fork.number);
+      out.forks.push_back(fork.offset);
+    }
     out.kept_before = source.kept_before;
     for (const Witness& one : source.witnesses) {
       for (const int64_t number :

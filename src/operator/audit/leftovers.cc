@@ -1,5 +1,7 @@
-// A mirror keeps such records where its offsets shift. A gathering has them in the positions of an ancestor
-// of the restored topic, beyond the offset that the two have in common.
+// A mirror keeps such records where its offsets shift. A gathering has them before its forks, and in the
+// positions of an ancestor of the restored topic, beyond the offset that the two have in common. A link that
+// is in doubt assumes too early a fork, and a recovery can bring back what a rollback had removed. So a
+// record is left out if the source has it.
 #include "tributary/audit/leftovers.h"
 
 #include "gathered_log.h"
@@ -9,6 +11,59 @@
 
 namespace tributary::audit {
 namespace {
+
+// Tells whether a partition of the source has a record. Offsets that follow each other cost no extra fetch.
+class Originals {
+ public:
+  Originals(Side& source, const PartitionId& id) {
+    if (source.topic(id.first) == nullptr) return;
+    const Logs logs = source.logs({id.first});
+    if (const auto log = logs.find(id); log != logs.end()) log_ = log->second;
+    if (log_) reader_.emplace(source, id, log_->stable);
+  }
+
+  // Returns null if it has no record at this offset, as after its expiry or a compaction, and if only the
+  // timestamp differs, which a link can replace.
+  Result<std::optional<bool>> has(Offset offset, TimestampMs time, const wire::RecordView& copy) {
+    if (!log_) return tl::unexpected(log_.error());
+    if (offset < log_->start || offset >= log_->stable) return std::nullopt;
+    TRIBUTARY_ASSIGN(const Record* original, reader_->first_in({offset, offset + 1}));
+    if (original == nullptr) return std::nullopt;
+    if (!is_copy(copy, original->view)) return std::optional(false);
+    return original->time == time ? std::optional(true) : std::nullopt;
+  }
+
+ private:
+  Result<Log> log_ = Log{};
+  std::optional<RecordReader> reader_;
+};
+
+// The records of one source partition in a gathered log.
+struct GatheredStream {
+  const link::SourcePosition& last;
+  Offset unrestored;  // the first offset that the source's present topic has not got from this one
+  Originals originals;
+
+  // Returns the first offset that a fork has removed since this position was written.
+  Offset abandoned_after(const link::SourcePosition* position) const {
+    const bool has_forked = position != nullptr && !position->omitted.forks.empty();
+    Offset first = link::kAllOffsets;
+    for (const link::Fork& fork : last.omitted.forks)
+      if (!has_forked || fork.number > position->omitted.forks.back().number)
+        first = std::min(first, fork.offset);
+    return first;
+  }
+  bool ends_with(const link::SourcePosition& position) const {
+    return position.omitted.forks == last.omitted.forks &&
+           (unrestored == link::kAllOffsets || position.next >= last.next);
+  }
+  Result<bool> is_lost(const link::SourcePosition& position, Offset offset, TimestampMs time,
+                       const wire::RecordView& copy) {
+    if (offset < abandoned_after(nullptr)) return offset >= unrestored;
+    TRIBUTARY_ASSIGN(const auto is_there, originals.has(offset, time, copy));
+    return offset >= unrestored || !is_there.value_or(offset < abandoned_after(&position));
+  }
+};
 
 class LeftoverReader {
  public:
@@ -50,13 +105,32 @@ class LeftoverReader {
     for (const auto& [id, log] : target.logs({name})) {
       if (!log) return tl::unexpected(log.error());
       const link::OffsetShifts shifts = mirror.shifts_of(id.second);
+      if (shifts.all.empty()) continue;
       RecordReader reader(target, id, log->stable);
-      for (const auto& shift : shifts.all) {
-        const Range kept{shifts.behind(shift.from), shift.from + shift.by};
-        TRIBUTARY_TRY(reader.for_each(kept.within({log->start, log->stable}), [&](const Record& one) {
-          return take({mirror.topic, id.second}, shift.from + one.offset - kept.from, one.time, one.view);
-        }));
-      }
+      TRIBUTARY_TRY(read_shifts(reader, {log->start, log->stable}, {mirror.topic, id.second}, shifts));
+    }
+    return {};
+  }
+
+  // If the source has the kept records again, it has lost those that were copied in their place.
+  Status read_shifts(RecordReader& reader, Range log, const PartitionId& there,
+                     const link::OffsetShifts& shifts) {
+    Originals originals(lost_, there);
+    bool is_back = false;
+    const auto read = [&](Range here, Offset first_there) {
+      return reader.for_each(here.within(log), [&](const Record& one) -> Status {
+        const Offset offset = first_there + one.offset - here.from;
+        TRIBUTARY_ASSIGN(const auto is_there, originals.has(offset, one.time, one.view));
+        is_back |= is_there == true;
+        return is_there == true ? Status{} : take(there, offset, one.time, one.view);
+      });
+    };
+    for (auto shift = shifts.all.begin(); shift != shifts.all.end(); ++shift) {
+      const Range kept{shifts.behind(shift->from), shift->from + shift->by};
+      is_back = false;
+      TRIBUTARY_TRY(read(kept, shift->from));
+      if (const auto next = std::next(shift); is_back && next != shifts.all.end())
+        TRIBUTARY_TRY(read({kept.until, shifts.behind(next->from)}, shift->from));
     }
     return {};
   }
@@ -69,19 +143,19 @@ class LeftoverReader {
       for (const client::TopicInfo& topic : lost_.metadata().topics) {
         if (flow.mode != link::FlowMode::kGather || !patterns.match(topic.name)) continue;
         const std::string into = link::destination_of(link, flow, topic.name);
-        if (target.topic(into) != nullptr && lost_.lineage(topic.name).size() > 1) names.insert(into);
+        if (target.topic(into) != nullptr) names.insert(into);
       }
     }
     return names;
   }
 
-  // Returns the first offset that the source has lost of this stream; kAllOffsets if it is not its ancestor.
-  Offset fork_of(const link::SourceKey& key) const {
-    if (lost_.topic(key.topic) == nullptr) return link::kAllOffsets;
+  // Returns null unless the stream is of the source's topic, or of one of its ancestors.
+  std::optional<Offset> first_unrestored(const link::SourceKey& key) const {
+    if (lost_.topic(key.topic) == nullptr) return std::nullopt;
     for (const link::Ancestor& one : lost_.lineage(key.topic)) {
       if (one.topic_id == key.topic_id) return one.end(static_cast<size_t>(key.partition));
     }
-    return link::kAllOffsets;
+    return std::nullopt;
   }
 
   Status read_gathered(Side& target, const PartitionId& id, const Log& now) {
@@ -89,24 +163,27 @@ class LeftoverReader {
     GatheredLog log(target, id, cleanup.is_compacted);
     TRIBUTARY_TRY(log.follow(now, true));
     for (const auto& [key, last] : log.last()) {
-      const Range lost{fork_of(key), last.next};
-      if (lost.empty()) continue;
-      TRIBUTARY_ASSIGN(const auto crossing, log.find(key, lost.from, now.end));
-      TRIBUTARY_TRY(read_stream(log.read(crossing.at), key, lost));
+      const auto unrestored = first_unrestored(key);
+      if (!unrestored || (*unrestored >= last.next && last.omitted.forks.empty())) continue;
+      GatheredStream stream{last, *unrestored, {lost_, {key.topic, key.partition}}};
+      // The positions ascend only up to the first fork.
+      const Offset first = std::min(*unrestored, stream.abandoned_after(nullptr));
+      TRIBUTARY_ASSIGN(const auto crossing, log.find(key, first - 1, now.end));
+      TRIBUTARY_TRY(read_stream(log.read(crossing.at), stream));
     }
     return {};
   }
 
-  Status read_stream(PositionReader reader, const link::SourceKey& key, Range lost) {
-    for (Offset reached = 0; reached < lost.until;) {
+  Status read_stream(PositionReader reader, GatheredStream& stream) {
+    for (bool has_ended = false; !has_ended;) {
       TRIBUTARY_ASSIGN(const auto entry, reader.next());
       if (!entry) break;
       int64_t delta = 0;
       for (const link::SourcePosition& position : entry->sources) {
         const int64_t first_delta = std::exchange(delta, delta + position.kept_count());
-        if (position.source != key) continue;
-        if (entry->data) TRIBUTARY_TRY(read_part(*entry->data, position, first_delta, lost));
-        reached = position.next;
+        if (position.source != stream.last.source) continue;
+        if (entry->data) TRIBUTARY_TRY(read_part(*entry->data, position, first_delta, stream));
+        has_ended = stream.ends_with(position);
       }
     }
     return {};
@@ -114,14 +191,16 @@ class LeftoverReader {
 
   // The records of the position are in the batch from `delta` on, unless compaction has removed them.
   Status read_part(const wire::BatchView& batch, const link::SourcePosition& position, int64_t delta,
-                   Range lost) {
+                   GatheredStream& stream) {
     TRIBUTARY_TRY(read_records(batch, scratch_, records_));
     for (const link::KeptRun& run : position.kept) {
       for (Offset offset = run.first; offset < run.first + run.count; ++offset, ++delta) {
         const auto copy = std::ranges::lower_bound(records_, delta, {}, &wire::RecordView::offset_delta);
-        if (!lost.contains(offset) || copy == records_.end() || copy->offset_delta != delta) continue;
-        TRIBUTARY_TRY(take({position.source.topic, position.source.partition}, offset,
-                           wire::timestamp_of(batch, *copy), *copy));
+        if (copy == records_.end() || copy->offset_delta != delta) continue;
+        const TimestampMs time = wire::timestamp_of(batch, *copy);
+        TRIBUTARY_ASSIGN(const bool is_lost, stream.is_lost(position, offset, time, *copy));
+        if (is_lost)
+          TRIBUTARY_TRY(take({position.source.topic, position.source.partition}, offset, time, *copy));
       }
     }
     return {};

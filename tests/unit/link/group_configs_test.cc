@@ -27,9 +27,15 @@ TEST(LinkGroupConfigs, CopiedValue_FollowsChangesAndTheDeletion) {
 TEST(LinkGroupConfigs, ValueThatWasSetHere_StaysAndIsNamed) {
   GroupConfigs configs;
   GroupChanges changes;
-  EXPECT_EQ(configs.follow("g", {{"a", "1"}}, {{"a", "1"}, {"b", "5"}}, changes), "");
-  EXPECT_EQ(configs.follow("g", {{"a", "1"}}, {{"a", "3"}, {"b", "5"}}, changes), "a");
-  EXPECT_EQ(configs.follow("g", {}, {{"a", "3"}, {"b", "5"}}, changes), "");
+  EXPECT_EQ(configs.follow("g", {{"a", "1"}}, {{"a", "1"}}, changes), "");
+  EXPECT_EQ(configs.follow("g", {{"a", "1"}}, {{"a", "3"}}, changes), "a");
+  EXPECT_EQ(configs.follow("g", {}, {{"a", "3"}}, changes), "a");
+  EXPECT_TRUE(changes.empty());
+}
+
+TEST(LinkGroupConfigs, ValueThatTheSourceDeletedDuringAPause_IsNamed) {
+  GroupChanges changes;
+  EXPECT_EQ(GroupConfigs().follow("g", {}, {{"a", "1"}}, changes), "a");
   EXPECT_TRUE(changes.empty());
 }
 

@@ -26,6 +26,7 @@ PositionBatch example() {
   source.kept = {};
   source.done_until = 1'700'000'000'000;
   source.omitted = {.lost_offsets = 7, .older_than = 1'600'000'000'000, .older_until = 1'500};
+  source.omitted.forks = {{2, 900}, {3, 700}};
   source.witnesses = {{3, LeaderEpoch{1}, 1'600'000'000'000, 1'600'000'000'009}};
   position.sources.push_back(source);
   return position;

@@ -54,6 +54,7 @@ void note_lost_settings(Session& session, const ArchivedTopic& topic, const std:
 void add_finding(const reports::SpanFinding& found, ArchivedTopic& topic) {
   if (found.gap) topic.gaps[found.partition].insert({found.gap->from, found.gap->until});
   if (found.compacted) topic.compacted[found.partition] = *found.compacted;
+  if (found.diverged) topic.diverged[found.partition] = *found.diverged;
   if (found.open_end) topic.open_ends.push_back(found.partition);
   if (!found.damage.empty()) topic.damage.push_back(found.damage);
   if (!found.offsets) return;

@@ -40,6 +40,7 @@ struct ArchivedTopic {
   std::vector<std::string> damage = {};      // of objects
   std::vector<int32_t> open_ends = {};       // partitions that have no mark where their logs ended
   std::map<int32_t, Offset> compacted = {};  // by partition: tombstones from there on may be missing
+  std::map<int32_t, Offset> diverged = {};   // by partition: a rollback has removed the records from there on
 
   bool is_known_to_be_empty() const { return !ends.empty() && offsets == 0 && damage.empty(); }
 };

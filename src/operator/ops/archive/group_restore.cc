@@ -311,10 +311,10 @@ Status restore_groups(Session& session, const ArchiveSource& source, std::span<c
   TRIBUTARY_ASSIGN(GroupTopics topics, read_group_topics(session, names));
   TRIBUTARY_ASSIGN(const std::string own, archiving_cluster(session, ""));
   logs.with_own_log = source.cluster == own;
-  // Restores of other topics may run meanwhile. A repeated command finds what it has left behind.
+  // Restores of other topics may run meanwhile.
   logs.copy = fmt::format("{}offsets_{:08x}", link::kSideTopicPrefix,
                           crc32c(as_bytes(fmt::format("{}", fmt::join(names, "/")))));
-  TRIBUTARY_ASSIGN(const auto read, read_offset_logs(session, logs));
+  TRIBUTARY_ASSIGN(const auto read, read_offset_logs_apart(session, logs));
   if (!read) return fail(Errc::kUnsupported, "cannot read the offsets of consumer groups");
   if (read->has_gaps) session.report.note("because of the gaps, groups may lack offsets or have older ones");
   GroupRestorer restorer(session, std::move(topics));

@@ -82,8 +82,7 @@ void name_lost_settings(Report& report, const LastState& state) {
   if (!state.is_whole())
     return report.note(
         "an earlier version has written this archive, so it has no configs of groups and no links. The links "
-        "of "
-        "the description are back; repeat what you had done to links at run time");
+        "of the description are back; repeat what you had done to links at run time");
   std::set<std::string> secret, of_brokers;
   for (const Json& item : items_of_type(state.items, "secret")) secret.emplace(text_in(item, "name"));
   for (const Json& item : items_of_type(state.items, "broker_config"))

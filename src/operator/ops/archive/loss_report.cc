@@ -110,10 +110,12 @@ std::string summary_of(const Report& report, const RecoverOptions& options, cons
     all.count += topic.records.value_or(RestoredRecords{}).count;
     all.is_exact &= topic.records.value_or(RestoredRecords{}).is_exact;
   }
-  const std::string back = options.dry_run
-                               ? fmt::format("would come back: {} topics", recovery.topics.size())
-                               : fmt::format("back: {} topics with {}{} records", recovery.topics.size(),
-                                             all.is_exact ? "" : "up to ", all.count);
+  const std::string topics =
+      fmt::format("{} topic{}", recovery.topics.size(), recovery.topics.size() == 1 ? "" : "s");
+  const std::string back =
+      options.dry_run ? "would come back: " + topics
+                      : fmt::format("back: {} with {}{} record{}", topics, all.is_exact ? "" : "up to ",
+                                    all.count, all.count == 1 ? "" : "s");
   const bool has_copies = std::ranges::any_of(recovery.partitions, [](const RecoveredPartition& one) {
     return std::ranges::any_of(one.copies, [](const LaterCopy& copy) { return copy.end.has_value(); });
   });
@@ -126,8 +128,7 @@ std::string summary_of(const Report& report, const RecoverOptions& options, cons
   if (has_copies)
     next.push_back(fmt::format(
         "process the records that only other clusters have (COPIED-BEYOND-THAT), because groups here never "
-        "get "
-        "them and their copied offsets pass them; 'tributary platform leftovers FILE {}' prints them",
+        "get them and their copied offsets pass them; 'tributary platform leftovers FILE {}' prints them",
         options.name));
   if (!options.dry_run)
     next.emplace_back("start the consumers and transactional producers, and run 'tributary platform verify'");

@@ -3,6 +3,7 @@
 
 #include "archive/restore_wait.h"
 #include "archive/restores.h"
+#include "topics/declared_facts.h"
 #include "tributary/archive/offsets_copy.h"
 #include "tributary/control/image.h"
 #include "tributary/ops/batches.h"
@@ -129,6 +130,24 @@ Result<std::optional<ReadOffsets>> read_offset_logs(Session& session, const Offs
   for (const OffsetsTopic& kind : kOffsetsTopics) {
     TRIBUTARY_ASSIGN(const bool is_read, read_logs_of(session, logs, kind, read));
     if (!is_read) return std::nullopt;
+  }
+  return read;
+}
+
+Result<std::optional<ReadOffsets>> read_offset_logs_apart(Session& session, const OffsetLogs& logs) {
+  const auto read_own_copy = [&] {
+    OffsetLogs own = logs;
+    own.copy += fmt::format("_{}", session.now());
+    return read_offset_logs(session, own);
+  };
+  auto read = read_own_copy();
+  // The other command has ended first, and has deleted this one's copy.
+  if (!read && read.error().code == Errc::kNotFound) read = read_own_copy();
+  if (!read) return read;
+  TRIBUTARY_ASSIGN(const control::ConfigMap settings, read_broker_defaults(session));
+  for (const auto& [key, value] : settings) {
+    if (key.starts_with(mirror_key(logs.copy)))
+      TRIBUTARY_TRY(delete_offsets_copy(session, key.substr(mirror_key("").size())));
   }
   return read;
 }

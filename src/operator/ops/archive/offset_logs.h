@@ -26,5 +26,8 @@ struct ReadOffsets {
 };
 // Returns null if a broker has refused, which is reported then.
 Result<std::optional<ReadOffsets>> read_offset_logs(Session& session, const OffsetLogs& logs);
+// The same for a command that may run twice at a time. It adds the time to the name of its copy. At its end
+// it deletes all copies whose names begin with `logs.copy`, because an interrupted command leaves one behind.
+Result<std::optional<ReadOffsets>> read_offset_logs_apart(Session& session, const OffsetLogs& logs);
 
 }  // namespace tributary::ops

@@ -183,11 +183,10 @@ Status settle_kept_records(Session& session, bool links_have_all) {
     } else if (links_have_all) {
       TRIBUTARY_TRY(topic_delete(session, {.topics = {{aside}}, .if_exists = true}));
     } else {
-      session.report.note(
-          fmt::format("{}: what links had copied before the restore stays in {}, because their sources may "
-                      "no longer have "
-                      "it. Delete that topic when 'tributary platform verify' finds nothing missing",
-                      topic.name, aside));
+      session.report.note(fmt::format(
+          "{}: what links had copied before the restore stays in {}, because their sources may "
+          "no longer have it. Delete that topic when 'tributary platform verify' finds nothing missing",
+          topic.name, aside));
     }
   }
   return {};

@@ -76,6 +76,19 @@ Status await_last_uploads(Session& session, const ArchiveSource& source) {
               "the brokers are still uploading the last records of deleted topics; repeat the command");
 }
 
+// Whoever restores single topics after a rollback wants these records. A recovery promises the last state.
+void report_rollback(Report& report, const ArchivedTopic& topic) {
+  for (const auto& [partition, offset] : topic.diverged)
+    report.failure(
+        fmt::format("{} partition {}", topic.name, partition),
+        fmt::format(
+            "the lost cluster had been rolled back to a snapshot, and had archived nothing since. From "
+            "offset {} on, it gets the records from before the rollback. Those written after it are "
+            "lost, unless another cluster has them; see \"A cluster that was rolled back\" in "
+            "docs/guides/archive.md",
+            offset));
+}
+
 // Asks everything before anything is changed. A span without records must not look like a restored topic.
 Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& options,
                                     const ArchiveSource& source, const TopicChoice& topics, bool is_held,
@@ -96,7 +109,7 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
     const ArchivedTopic& archived = order->archived;
     report_findings(session.report, archived);
     TRIBUTARY_TRY(note_later_records(session, source, archived));
-    if (!options.is_recovery) note_expiry(session, *order);
+    options.is_recovery ? report_rollback(session.report, archived) : note_expiry(session, *order);
     if (!archived.is_known_to_be_empty() || options.is_recovery) {
       orders.push_back(std::move(*order));
     } else if (!source.has_span() && (options.all || archived.gaps.empty())) {
@@ -344,6 +357,7 @@ Result<std::vector<RestoredTopic>> recall_restores(Session& session, const Archi
   for (const auto& [name, id] : topics) {
     TRIBUTARY_ASSIGN(ArchivedTopic archived, find_archived_topic(session, source, name, id));
     report_findings(session.report, archived);
+    report_rollback(session.report, archived);
     orders.push_back({.archived = std::move(archived), .into = name, .stage = RestoreOrder::Stage::kDone});
   }
   TRIBUTARY_ASSIGN(const auto counts, count_restores(session, orders));

@@ -16,6 +16,7 @@
 #include "tributary/ops/links.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/create_topics.h"
+#include "tributary/wire/messages/describe_configs.h"
 
 namespace tributary::ops {
 namespace {
@@ -198,17 +199,23 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
   return false;
 }
 
-// An operator may have changed the topic that the restored one replaces.
+// An operator may have changed the topic that the restored one replaces. It has no configs any more if the
+// brokers have deleted it already, for another command.
 Status note_replaced_configs(Session& session, const RestoreOrder& order) {
   constexpr int8_t kDynamicTopicConfig = 1;
-  TRIBUTARY_ASSIGN(const auto described,
-                   describe_configs(session, {{ConfigResource::Type::kTopic, order.into}}, {}));
+  wire::DescribeConfigsRequest request;
+  request.resources.push_back(
+      {static_cast<int8_t>(ConfigResource::Type::kTopic), order.into, std::nullopt, {}});
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask<wire::DescribeConfigsResponse>(kAnyBroker, request));
   std::vector<std::string> replaced;
-  for (const ConfigEntry& entry : described.front()) {
-    const auto restored = order.configs.find(entry.name);
-    if (entry.source == kDynamicTopicConfig &&
-        (restored == order.configs.end() || restored->second != entry.value))
-      replaced.push_back(fmt::format("{}={}", entry.name, entry.value.value_or("")));
+  for (const auto& result : answer->results) {
+    for (const auto& entry : result.configs) {
+      const auto restored = order.configs.find(std::string(entry.name));
+      if (entry.config_source == kDynamicTopicConfig &&
+          (restored == order.configs.end() || restored->second != entry.value))
+        replaced.push_back(fmt::format("{}={}", entry.name, entry.value.value_or("")));
+    }
   }
   if (!replaced.empty())
     session.report.note(
@@ -229,8 +236,7 @@ Result<bool> can_be_created(Session& session, const RestoreOptions& options, Res
     order.replicas = otherwise;
     session.report.note(
         fmt::format("{0} had {1} replicas, but the cluster has fewer brokers now. When it has enough, run "
-                    "'tributary topic "
-                    "reassign {0} --replicas {1}'",
+                    "'tributary topic reassign {0} --replicas {1}'",
                     order.into, archived));
     TRIBUTARY_ASSIGN(checked, create(session, order, unused, true));
   }

@@ -1,8 +1,8 @@
 // Two regions and a centre. The seed loses, recovers, cuts, fails over and fails back whole clusters, and
-// adds partitions, in any order. Its operator abandons, repeats and misdirects recoveries, and old machines
-// return. A record may only be missing if it was in no archive and in no other cluster
-// when its cluster was lost, or if `platform verify` names it. The regions register schemas all the time, and
-// the centre must have the right one for each record.
+// adds partitions, in any order. Its operator abandons, repeats and misdirects recoveries, old machines
+// return, and disks go back to a snapshot. A record may only be missing if it was in no archive and in no
+// other cluster when its cluster was lost, or if `platform verify` names it. The regions register schemas all
+// the time, and the centre must have the right one for each record.
 #include <re2/re2.h>
 
 #include "os/network.h"
@@ -29,6 +29,7 @@ struct Sent {
   bool is_forbidden = false;  // its transaction was not committed
   bool is_read = false;       // by the group, in its region
   bool is_trimmed = false;    // a restore brings it back to its region, but not to the centre
+  bool may_repeat = false;    // after a rollback of its region, if `verify` names it
   Offset offset = -1;         // in its region; known for some bids
   std::string in_centre() const { return topic == "bids" ? topic : region + ".orders"; }
 };
@@ -74,7 +75,8 @@ class Story {
     constexpr Step kAll[] = {&Story::lose,       &Story::lose_centre, &Story::recover,
                              &Story::cut,        &Story::change_role, &Story::add_partitions,
                              &Story::move_group, &Story::kill_broker, &Story::archive,
-                             &Story::trim,       &Story::slip,        &Story::old_machines_return};
+                             &Story::trim,       &Story::slip,        &Story::old_machines_return,
+                             &Story::roll_back};
     platform_.begin();
     for (const char* region : {"eu", "us"}) {
       at(region).tool("group seek billing --to-offset 0 -t bids -t orders");
@@ -105,7 +107,7 @@ class Story {
     return static_cast<int>(sent_.size()) - 1;
   }
 
-  void write(const std::string& region) {
+  void write_records(const std::string& region) {
     const State& state = states_[region];
     for (const std::string topic : {"bids", "orders"}) {
       const bool is_away = topic == "orders" && state.is_failed_over;
@@ -117,7 +119,11 @@ class Story {
       at(is_away ? kCentre : region).produce(is_away ? region + ".orders" : topic, values, partition);
     }
     at(region).produce_with_keys("budgets", Words(kKeys, std::to_string(sent_.size())));
-    if (!state.is_held) write_with_new_schema(region);
+  }
+
+  void write(const std::string& region) {
+    write_records(region);
+    if (!states_[region].is_held) write_with_new_schema(region);
     if (below(4) > 0) return;
     const bool commits = below(2) == 0;
     const std::unique_ptr<Teller> teller = begin_transaction(region, !commits);
@@ -279,7 +285,38 @@ class Story {
     EVENTUALLY(has(at(name).attempt("cluster health").output, "has replaced this one"));
     os::sleep(below(3000) * kMillisecond);
     platform_.take_disks(name);
-    platform_.start_with(own);
+    start_with(name, own);
+  }
+
+  // The archive sees nothing of the time after the snapshot. Otherwise the cluster would need a new prefix.
+  void roll_back(const std::string& region) {
+    for (const std::string name : {kCentre, region.c_str()}) recover_cluster(name);
+    heal();
+    const std::string name = below(3) == 0 ? kCentre : region;
+    archive_and_stop(name);
+    const Platform::Disks snapshot = platform_.take_disks(name);
+    start_with(name, snapshot);
+    const size_t first = sent_.size();
+    for (int count = 1 + below(2); count > 0; --count) write_records(region);
+    os::sleep(below(2) * kSecond);
+    const std::set<int> copied = numbers_at(kCentre, {"bids", region + ".orders"});
+    for (size_t number = 0; number < sent_.size(); ++number) {
+      Sent& one = sent_[number];
+      one.may_repeat |= one.region == name && one.topic == "bids";
+      if (number < first || one.home != name) continue;
+      one.home = kCentre;
+      one.is_owed &= name != kCentre && copied.contains(static_cast<int>(number));
+    }
+    platform_.take_disks(name);
+    start_with(name, snapshot);
+    admit_all();
+    has_rolled_back_ = true;
+    write_records(region);
+    if (!states_[region].is_failed_over) await_copies(region, "orders");
+  }
+
+  void start_with(const std::string& name, const Platform::Disks& disks) const {
+    platform_.start_with(disks);
     at(name).wait_until_healthy();
   }
 
@@ -418,9 +455,15 @@ class Story {
 
   // ---- the end of the story
 
+  // A mirror waits for its operator after a rollback of its source.
+  void resume_forked_mirrors(const std::string& region) const {
+    if (has_rolled_back_) at(kCentre).attempt("link resume {}", region);
+  }
+
   void await_copies(const std::string& region, const std::string& topic) const {
     const std::set<int> there = numbers_at(region, {topic});
     wait_until("the centre has all records of the region", kPatience, [&] {
+      resume_forked_mirrors(region);
       Ids missing;
       std::ranges::set_difference(there, numbers_at(kCentre, {topic == "bids" ? topic : region + ".orders"}),
                                   std::back_inserter(missing));
@@ -430,7 +473,7 @@ class Story {
     });
   }
 
-  void judge_partition(const std::string& topic, int partition, Ids& all) const {
+  void judge_partition(const std::string& topic, int partition, Ids& all) {
     const Offset committed = at(kCentre).committed("billing", topic, partition);
     const std::set<int> in_regions = [&] {
       std::set<int> both = numbers_at("eu", {"bids", "orders"});
@@ -440,8 +483,13 @@ class Story {
     std::map<std::pair<std::string, int>, int> last;
     for (const std::string& line : lines_of(at(kCentre).tool(
              R"(consume {} -p {} -o :end --read-committed -f '%o %v\n')", topic, partition))) {
-      const int number = all.emplace_back(numbers_in(line).at(0));
+      const int number = numbers_in(line).at(0);
       const Sent& one = sent_.at(static_cast<size_t>(number));
+      if (one.may_repeat && std::ranges::count(all, number) > 0) {
+        repeated_.insert(number);
+        continue;
+      }
+      all.push_back(number);
       if (one.is_forbidden) found("uncommitted", "{} has {}", topic, line);
       if (std::exchange(last[{one.region, one.partition}], number) > number)
         found("reordered", "{}: {}", topic, line);
@@ -458,7 +506,8 @@ class Story {
         const Words values = at(name).read(topic);
         return Words(values.end() - std::min<ptrdiff_t>(std::ssize(values), kKeys), values.end());
       };
-      EVENTUALLY(latest(kCentre, region + ".budgets") == latest(region, "budgets"));
+      EVENTUALLY(
+          (resume_forked_mirrors(region), latest(kCentre, region + ".budgets") == latest(region, "budgets")));
     }
     os::sleep(3 * kSecond);  // for the group's offsets
     Ids all;
@@ -486,12 +535,15 @@ class Story {
     }
   }
 
-  // Only trimmed bids can be missing. `all` has the records of the centre.
+  // Only trimmed bids can be missing, and only a rollback repeats bids. `all` has the records of the centre.
   void judge_audit(const std::string& options, const Ids& all) const {
     const Outcome audit = platform_.run("verify", options + " --output json");
     const Json findings = audit.json().at("findings");
     EXPECT(audit.code == (findings.empty() ? 0 : 1));
+    if (!repeated_.empty() && audit.json().at("doubled") == 0)
+      found("doubled", "{}, and verify {} does not say so", repeated_, options);
     for (const Json& finding : findings) {
+      if (finding.at("kind") == "doubled" && !repeated_.empty()) continue;
       if (finding.at("kind") != "missing" || finding.at("topic") != "bids" || finding.at("partition") != 0)
         found("broken promise", "verify {} has the wrong finding {}", options, finding.dump());
     }
@@ -499,8 +551,8 @@ class Story {
       const Sent& one = sent_[static_cast<size_t>(number)];
       const bool is_there = std::ranges::binary_search(all, number);
       const bool is_named = std::ranges::any_of(findings, [&](const Json& finding) {
-        return finding.at("cluster") == one.region && finding.at("first_offset") <= one.offset &&
-               finding.at("last_offset") >= one.offset;
+        return finding.at("kind") == "missing" && finding.at("cluster") == one.region &&
+               finding.at("first_offset") <= one.offset && finding.at("last_offset") >= one.offset;
       });
       if (is_there && is_named)
         found("broken promise", "verify {} names {}, which is there", options, number);
@@ -516,7 +568,8 @@ class Story {
     at(kCentre).tool("topic delete bids eu.orders us.orders");
     EVENTUALLY(std::ranges::includes(hourly_rows(), all));
     os::sleep(2 * kSecond);
-    const Ids rows = hourly_rows();
+    Ids rows = hourly_rows();
+    std::erase_if(rows, [this](int number) { return repeated_.contains(number); });
     if (const auto twice = std::ranges::adjacent_find(rows); twice != rows.end())
       found("doubled", "{} has two rows in the hourly files", *twice);
   }
@@ -527,6 +580,8 @@ class Story {
   std::map<std::string, Platform::Disks> old_disks_;  // of the clusters that were lost
   std::vector<Sent> sent_;                            // by number
   std::map<int, Registered> schemas_;                 // by id
+  bool has_rolled_back_ = false;
+  std::set<int> repeated_;  // the records that may repeat, and do
 };
 
 void in_any_order(Site& site) { Story(site).play(); }

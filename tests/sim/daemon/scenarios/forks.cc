@@ -25,6 +25,22 @@ void await_copies(const Platform& platform) {
   for (const char* topic : {"orders", "bids"}) EVENTUALLY(centre_has_all(platform, topic));
 }
 
+// `leftovers` prints the values that the centre has and the region lacks, and no others.
+void expect_leftovers(const Platform& platform) {
+  const Outcome leftovers = platform.run("leftovers", "eu");
+  says(leftovers, 0);
+  for (const std::string topic : {"orders", "bids"}) {
+    auto lost = set_of(platform.values("central", topic == "bids" ? topic : "eu.orders"));
+    for (const std::string& value : platform.values("eu", topic)) lost.erase(value);
+    Words printed;
+    for (const std::string& line : lines_of(leftovers.output))
+      if (const Json record = Json::parse(line); record.at("topic") == topic)
+        printed.push_back(record.at("value"));
+    if (sorted(printed) != Words(lost.begin(), lost.end()))
+      found("broken promise", "leftovers of {} are {}, but it prints {}", topic, lost, printed);
+  }
+}
+
 void start_region(const Platform& platform, const Platform::Disks& disks) {
   platform.start_with(disks);
   platform.at("eu").wait_until_healthy();
@@ -34,22 +50,20 @@ void mirror_goes_on_after_resume(Site& site) {
   Platform platform(site);
   platform.begin();
   const Operator eu = platform.at("eu"), central = platform.at("central");
-  eu.produce("orders", Range{0, 10});
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{0, 10});
   const Platform::Disks copy = platform.take_disks("eu");
   start_region(platform, copy);
-  eu.produce("orders", Range{10, 20});
-  central.expect_records("eu.orders", Range{0, 20});
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{10, 20});
+  await_copies(platform);
   platform.take_disks("eu");
   start_region(platform, copy);
-  eu.produce("orders", Range{20, 50});
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{20, 50});
   EVENTUALLY(has(platform.run("status").errors, "link resume eu --topic eu.orders"));
   says(central.attempt("link resume eu"), 0, {"has lost from offset 10 on"});
   central.expect_records("eu.orders", Range{0, 50});
   says(platform.run("status", "--wait 1m"), 0);
   says(platform.run("verify", "--deep"), 0);
-  const Outcome leftovers = platform.run("leftovers", "eu");
-  says(leftovers, 0, {"found 10 records"});
-  EXPECT(Json::parse(lines_of(leftovers.output).front()).at("value") == "10");
+  expect_leftovers(platform);
 }
 
 // A fetch at the last copied offset then returns nothing, and no error.
@@ -98,6 +112,7 @@ void rollbacks_in_any_order(Site& site) {
   const Json audit = platform.run("verify", "--deep --output json").json();
   if (set_of(bids).size() < bids.size()) EXPECT(audit.at("doubled") > 0);
   EXPECT(audit.at("missing") == 0);
+  expect_leftovers(platform);
 }
 
 // The link is paused, so only `verify` can notice.
@@ -127,15 +142,21 @@ void archive_keeps_one_history_of_an_empty_partition(Site& site) {
   const Operator eu = platform.at("eu");
   const Platform::Disks copy = platform.take_disks("eu");
   start_region(platform, copy);
-  eu.produce("orders", Range{0, 3});
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{0, 3});
+  await_copies(platform);
   platform.wait_until_archived("eu");
   platform.take_disks("eu");
   start_region(platform, copy);
-  for (int number = 10; number < 15; ++number) eu.produce("orders", Range{number, number + 1});
+  for (int number = 10; number < 15; ++number)
+    for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{number, number + 1});
+  EVENTUALLY(platform.at("central").attempt("link resume eu") && centre_has_all(platform, "orders"));
+  await_copies(platform);
   status_says(eu, 1, {"rolled back"});
   platform.start_empty("eu");
-  platform.run("recover", "eu --timeout 5s");
+  for (int turn = 0; turn < 2; ++turn)
+    says(platform.run("recover", "eu"), 1, {"orders partition 0", "had been rolled back"});
   EXPECT(eu.read("orders") == Words(Range{0, 3}));
+  expect_leftovers(platform);
 }
 
 void group_configs_follow_the_source(Site& site) {
@@ -155,6 +176,13 @@ void group_configs_follow_the_source(Site& site) {
   eu.tool("config unset --group workers share.isolation.level share.record.lock.duration.ms");
   EVENTUALLY(!has(here("workers"), "read_committed"));
   EXPECT(has(here("workers"), "44000"));
+  eu.tool("config set --group working share.isolation.level=read_committed");
+  EVENTUALLY(has(here("working"), "read_committed"));
+  central.tool("link pause eu");
+  eu.tool("config unset --group working share.isolation.level");
+  central.tool("link resume eu");
+  EVENTUALLY(!has(here("working"), "read_committed") ||
+             has(central.attempt("link describe eu --output json").output, "group working"));
 }
 
 const Subject kSubject("forks",

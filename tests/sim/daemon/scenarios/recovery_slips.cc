@@ -40,6 +40,45 @@ void abandoned_command(Site& site) {
   platform.at("central").expect_records("eu.orders", Range{0, 120});
 }
 
+// The second command begins at any time during the first.
+void two_commands_at_once(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu");
+  eu.tool("group seek billing --to-offset 40 -t orders");
+  platform.wait_until_archived("eu");
+  platform.start_empty("eu");
+  eu.produce("orders", Range{100, 110});
+  os::Thread& first =
+      os::start_thread(os::current_process(), [&] { says(platform.run("recover", "eu"), 0); });
+  os::sleep(static_cast<int>(os::chance().below(1500)) * kMillisecond);
+  says(platform.run("recover", "eu"), 0);
+  os::join(first);
+  platform.at("central").expect_records("eu.orders", Range{0, 110});
+  EXPECT(eu.read("orders") == Words(Range{0, 110}) && eu.committed("billing", "orders") == 40);
+  EVENTUALLY(!has(eu.tool("topic list --internal"), "__tributary_"));
+}
+
+// Without a key, the records of the hold cannot go back into the compacted topic.
+void operator_gives_up_the_records_aside(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  eu.tool("topic create budgets -p 1 -c cleanup.policy=compact");
+  eu.produce_with_keys("budgets", Range{0, 10});
+  platform.wait_until_archived("eu");
+  platform.start_empty("eu");
+  eu.tool("topic create budgets -p 1");
+  eu.produce("budgets", Range{10, 20});
+  says(platform.run("recover", "eu"), 1, {"has no key"});
+  eu.tool("topic delete __tributary_aside_budgets");
+  eu.wait_until_healthy();
+  eu.produce_with_keys("budgets", Range{20, 30});
+  says(platform.run("recover", "eu"), 0);
+  EXPECT(eu.read("budgets").size() == 20);
+}
+
 void damaged_topic_blocks_no_other(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
@@ -118,6 +157,16 @@ void region_gets_its_archive_late(Site& site) {
   says(platform.run("verify", "--deep"), 0);
 }
 
+void region_begins_anew_without_its_archive(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  start_without_archive(platform, "eu");
+  platform.at("eu").produce("bids", Range{100, 110});
+  EVENTUALLY(has(platform.run("status").errors, "config unset --broker-defaults tributary.hold.seen.eu"));
+  platform.at("central").tool("config unset --broker-defaults tributary.hold.seen.eu");
+  EVENTUALLY(platform.values("central", "bids") == sorted(Words(Range{0, 110})));
+}
+
 void held_source_without_its_topics_has_not_deleted_them(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
@@ -159,6 +208,31 @@ void old_machines_return(Site& site) {
   eu.produce("orders", Range{110, 120});
   platform.at("central").expect_records("eu.orders", Range{0, 120});
   EXPECT(platform.values("central", "bids").size() == 100);
+}
+
+void old_machines_become_the_cluster_again(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu"), central = platform.at("central");
+  const Platform::Disks old_disks = platform.take_disks("eu");
+  platform.start_empty("eu");
+  says(platform.run("recover", "eu"), 0);
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{100, 110});
+  central.expect_records("eu.orders", Range{0, 110});
+  platform.wait_until_archived("eu");
+  platform.take_disks("eu");
+  platform.start_with(old_disks);
+  EVENTUALLY(has(eu.attempt("cluster health").output, "has replaced this one"));
+  EVENTUALLY(eu.attempt("archive resume"));
+  for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{110, 130});
+  for (const char* topic : {"eu.orders", "bids"})
+    EVENTUALLY(platform.values("central", topic) == sorted(Words(Range{0, 130})));
+  says(platform.run("status", "--wait 1m"), 0);
+  platform.wait_until_archived("eu");
+  const Words before = eu.read("orders");
+  platform.start_empty("eu");
+  says(platform.run("recover", "eu"), 0);
+  EXPECT(eu.read("orders") == before);
 }
 
 // Nothing reads the objects of the expired hours, and they stay there for replays.
@@ -265,8 +339,11 @@ void torn_transaction_is_reported(Site& site) {
 }
 
 const Subject kSubject("recovery-slips",
-                       {SCENARIO(abandoned_command), SCENARIO(damaged_topic_blocks_no_other),
-                        SCENARIO(id_of_another_cluster), SCENARIO(centre_with_a_new_id),
+                       {SCENARIO(abandoned_command), SCENARIO(two_commands_at_once),
+                        SCENARIO(operator_gives_up_the_records_aside),
+                        SCENARIO(old_machines_become_the_cluster_again),
+                        SCENARIO(damaged_topic_blocks_no_other), SCENARIO(id_of_another_cluster),
+                        SCENARIO(region_begins_anew_without_its_archive), SCENARIO(centre_with_a_new_id),
                         SCENARIO(centre_gets_its_archive_late), SCENARIO(region_gets_its_archive_late),
                         SCENARIO(held_source_without_its_topics_has_not_deleted_them),
                         SCENARIO(old_machines_return), SCENARIO(expired_and_trimmed_records_stay_away),
