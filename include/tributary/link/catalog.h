@@ -61,6 +61,7 @@ struct SourceCatalog {
       {};  // topics that it does not list, if it was asked for them by name
   // Its incarnation, if it knows holds. Empty: it has never seen an archive.
   std::string incarnation = {};
+  std::string archives = {};  // see kCheckedArchivesKey
   bool operator==(const SourceCatalog&) const = default;
 };
 using CatalogPtr = std::shared_ptr<const SourceCatalog>;

@@ -9,7 +9,6 @@
 #include "shard/shard.h"
 #include "tributary/archive/incarnation.h"
 #include "tributary/archive/lost_cluster.h"
-#include "tributary/link/hold.h"
 
 namespace tributary::broker {
 namespace {
@@ -31,9 +30,12 @@ HoldWatch::HoldWatch(ArchiveService& service)
 void HoldWatch::follow(const control::Image& image) {
   InMetadata now;
   if (const control::ConfigMap* defaults = image.find_config(control::ResourceType::kBroker, "")) {
-    const auto own = defaults->find(link::kIncarnationKey);
+    const auto value_of = [&](std::string_view key) {
+      const auto found = defaults->find(key);
+      return found == defaults->end() ? "" : found->second;
+    };
     now = {defaults->contains(link::kNoHoldKey), defaults->contains(link::kOrderedHoldKey),
-           own == defaults->end() ? "" : own->second};
+           value_of(link::kIncarnationKey), value_of(link::kCheckedArchivesKey)};
   }
   const Lock lock(mutex_);
   if (std::exchange(metadata_, now) == now && stored_) return;
@@ -56,46 +58,53 @@ Status HoldWatch::allow_writes() {
 Status HoldWatch::ask_store() {
   Lock lock(mutex_);
   const InMetadata own = metadata_;
-  const bool seeks_lost_topic = !stored_ && !own.is_noted;
+  const bool is_first = !stored_;
   InStore found = stored_.value_or(InStore{});
   lock.unlock();
   archive::ObjectStore& store = *service_.store;
   const auto list = [&store](const archive::ListRequest& request) { return store.list(request); };
   TRIBUTARY_ASSIGN(found.highest_incarnation, archive::highest_incarnation(node_.cluster_id, list));
-  if (own.incarnation > found.highest_incarnation) {
-    TRIBUTARY_TRY(archive::claim_incarnation(store, node_.cluster_id, own.incarnation));
-    found.highest_incarnation = own.incarnation;
-  }
+  found.archive = link::checked_archive(store.name());
   const auto has_topic = [this](const Uuid& id) {
     return ask_shard(*node_.shards[0],
                      [&](Shard& shard) { return shard.image()->find_topic(id) != nullptr; });
   };
-  if (seeks_lost_topic) {
+  if (own.has_ended_for(found.archive)) {
+    found.lost_topic.clear();
+  } else if (is_first || own.has_ended) {
     TRIBUTARY_ASSIGN(found.lost_topic, archive::find_lost_topic(store, node_.cluster_id, has_topic));
   }
+  if (own.incarnation > found.highest_incarnation && found.lost_topic.empty()) {
+    TRIBUTARY_TRY(archive::claim_incarnation(store, node_.cluster_id, own.incarnation));
+    found.highest_incarnation = own.incarnation;
+  }
   lock.lock();
-  if (own.is_noted) found.lost_topic.clear();
   stored_ = std::move(found);
   announce();
   return {};
 }
 
+bool HoldWatch::is_of_lost_cluster() const {
+  return stored_ && !stored_->lost_topic.empty() && !metadata_.has_ended_for(stored_->archive);
+}
+
 std::string HoldWatch::reason() const {
-  if (stored_ && !stored_->lost_topic.empty() && !metadata_.is_noted)
+  if (is_of_lost_cluster())
     return fmt::format(
         "this cluster has started empty, but the archive has topics of a lost cluster with its id, such as "
         "{}. Links, uploads and hourly files wait: 'tributary platform recover' or 'tributary restore --all' "
         "brings the records back, and {}",
         stored_->lost_topic, kWayOut);
   if (stored_ && stored_->highest_incarnation > metadata_.incarnation)
-    return "another cluster with this id has replaced this one, as the archive shows. Links, uploads and "
+    return std::string(link::kReplacedBy) +
+           ", as the archive shows. Links, uploads and "
            "hourly files have stopped. Keep clients away from these brokers, save the records that only they "
            "have, and stop them. If they are to be the real cluster again, run 'tributary archive resume'";
   if (metadata_.is_ordered)
     return "a recovery has begun in this cluster. Links, uploads and hourly files wait until 'tributary "
            "platform recover' has ended; repeat it if it was interrupted, or give it up with 'tributary "
            "archive resume'";
-  if (stored_ || metadata_.is_noted) return {};
+  if (stored_ || metadata_.has_ended) return {};
   return fmt::format(
       "{}{} to tell whether it has records of a lost cluster with this id; 'tributary archive status' "
       "shows why, and {}",
@@ -104,7 +113,7 @@ std::string HoldWatch::reason() const {
 
 void HoldWatch::announce() {
   const std::string why = reason();
-  is_replaced_ = stored_ && metadata_.is_noted && stored_->highest_incarnation > metadata_.incarnation;
+  is_replaced_ = metadata_.has_ended && why.starts_with(link::kReplacedBy);
   may_write_ = why.empty() && stored_ && stored_->highest_incarnation == metadata_.incarnation;
   if (!service_.links.hold.set(why)) return;
   net::post(node_.control, [&service = service_] { service.links.agents->plan_again(); });
@@ -125,7 +134,8 @@ void HoldWatch::run() {
 void HoldWatch::report() {
   Lock lock(mutex_);
   const std::string why = reason();
-  const bool is_noted = metadata_.is_noted;
+  const InMetadata own = metadata_;
+  const std::string archive = stored_ ? stored_->archive : "";
   lock.unlock();
   is_replaced_ ? node_.problems.raise({kReplaced, "", why}) : node_.problems.clear(kReplaced);
   if (!why.empty() && !why.starts_with(link::kUndecided)) return problem_.raise(why);
@@ -137,17 +147,20 @@ void HoldWatch::report() {
     service_.state->note_urgent_change();
     service_.departed_topics->note_change();
   }
-  if (!is_noted) note_end();
+  if (own.archives.empty() || !own.has_ended_for(archive))
+    note_end(link::join_archives(own.archives, archive));
 }
 
-void HoldWatch::note_end() {
-  net::post(node_.control, [&service = service_] {
-    wire::IncrementalAlterConfigsRequest request;
-    request.resources.push_back({static_cast<int8_t>(control::ResourceType::kBroker), "", {}, {}});
-    request.resources.back().configs.push_back({link::kNoHoldKey, 0, "true", {}});
-    service.cluster.remote_controller->alter_configs(std::move(request),
-                                                     [](const wire::IncrementalAlterConfigsResponse*) {});
-  });
+void HoldWatch::note_end(std::string archives) {
+  net::post(node_.control,
+            [&service = service_, kept = std::make_shared<const std::string>(std::move(archives))] {
+              wire::IncrementalAlterConfigsRequest request;
+              request.resources.push_back({static_cast<int8_t>(control::ResourceType::kBroker), "", {}, {}});
+              request.resources.back().configs.push_back({link::kNoHoldKey, 0, "true", {}});
+              request.resources.back().configs.push_back({link::kCheckedArchivesKey, 0, *kept, {}});
+              service.cluster.remote_controller->alter_configs(
+                  std::move(request), [kept](const wire::IncrementalAlterConfigsResponse*) {});
+            });
   job_.run_after(5 * kHoldRetry);
 }
 

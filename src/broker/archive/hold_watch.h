@@ -7,6 +7,7 @@
 #include "archive/archive_service.h"
 #include "tributary/base/mutex.h"
 #include "tributary/control/image.h"
+#include "tributary/link/hold.h"
 
 namespace tributary::broker {
 
@@ -24,21 +25,27 @@ class HoldWatch {
 
  private:
   struct InMetadata {
-    bool is_noted = false, is_ordered = false;
-    std::string incarnation = {};
+    bool has_ended = false, is_ordered = false;
+    std::string incarnation = {}, archives = {};
     bool operator==(const InMetadata&) const = default;
+
+    bool has_ended_for(std::string_view archive) const {
+      return has_ended && link::archives_match(archives, archive);
+    }
   };
   struct InStore {
     std::string highest_incarnation;
     std::string lost_topic;
+    std::string archive;  // see link::checked_archive()
   };
 
   void run();
   Status ask_store() REQUIRES(asking_);
   std::string reason() const REQUIRES(mutex_);
+  bool is_of_lost_cluster() const REQUIRES(mutex_);
   void announce() REQUIRES(mutex_);
   void report();
-  void note_end();
+  void note_end(std::string archives);
 
   ArchiveService& service_;
   Node& node_ = service_.node;

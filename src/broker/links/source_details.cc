@@ -17,7 +17,7 @@ namespace {
 
 constexpr int64_t kDetailsTimeoutMs = 30'000, kStartsTimeoutMs = 5'000;
 constexpr int16_t kCreatesNoTopics = 4;  // the first version of Metadata that can say so
-constexpr size_t kMostTopicsAtOnce = 1000, kHoldKeys = 3;
+constexpr size_t kMostTopicsAtOnce = 1000, kHoldKeys = 4;
 constexpr int8_t kOfTheTopicItself = 1;  // DYNAMIC_TOPIC_CONFIG
 constexpr int64_t kLatest = -1, kEarliest = -2;
 
@@ -42,6 +42,7 @@ void take_note(std::string_view name, std::string_view value, link::SourceCatalo
   };
   if (name == link::kHoldKey) source.hold = value;
   if (name == link::kIncarnationKey) source.incarnation = value;
+  if (name == link::kCheckedArchivesKey) source.archives = value;
   if (name == link::kNoHoldKey && source.incarnation.empty()) source.incarnation = link::kFirstIncarnation;
   if (link::SourceTopic* topic = topic_behind(link::kGatherConfigPrefix))
     topic->layout = link::parse_layout(value);
@@ -143,7 +144,8 @@ void SourceDetails::ask_mirrors() {
   resource.resource_type = static_cast<int8_t>(control::ResourceType::kBroker);
   auto& keys = resource.configuration_keys.emplace();
   const std::vector<std::string> of_holds{std::string(link::kHoldKey), std::string(link::kNoHoldKey),
-                                          std::string(link::kIncarnationKey)};
+                                          std::string(link::kIncarnationKey),
+                                          std::string(link::kCheckedArchivesKey)};
   for (const std::string& topic : std::exchange(names_, of_holds)) {
     source_->topics.at(topic).mirror.reset();
     source_->topics.at(topic).layout = {};
@@ -152,6 +154,7 @@ void SourceDetails::ask_mirrors() {
   }
   source_->hold.reset();
   source_->incarnation.clear();
+  source_->archives.clear();
   for (const std::string& name : names_) keys.emplace_back(name);
   channel_->call<wire::DescribeConfigsResponse>(
       any_, request_, kDetailsTimeoutMs,

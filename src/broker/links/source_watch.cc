@@ -115,6 +115,7 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
   if (catalog_) {
     next_.hold = catalog_->hold;
     next_.incarnation = catalog_->incarnation;
+    next_.archives = catalog_->archives;
   }
   topics_ = link::choose_topics(*link_, next_);
   const bool all = steady_clock::now() >= details_due_ || !next_.hold.value_or("").empty() || is_refused_;

@@ -93,7 +93,8 @@ bool changes_links(const Access& access, const wire::AlterConfigsRequest::AlterC
   return std::ranges::any_of(resource.configs,
                              [](const auto& config) { return steers_links(config.name); }) ||
          (present != nullptr && std::ranges::any_of(*present, [](const auto& config) {
-            return steers_links(config.first) && config.first != link::kNoHoldKey;
+            return steers_links(config.first) && config.first != link::kNoHoldKey &&
+                   config.first != link::kCheckedArchivesKey;
           }));
 }
 

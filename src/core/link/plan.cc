@@ -104,18 +104,24 @@ std::string Planner::fault_of_source(std::span<const ChosenTopic> topics) {
   return {};
 }
 
-// A source that cannot reach its archive, or has none, does not know that it should be held.
+// A source that cannot reach its archive, or has none or a wrong one, does not know that it should be held.
 std::string Planner::fault_of_incarnation() {
   if (!source_.hold) return {};
   const std::string key = std::string(kSeenIncarnationPrefix) + link_.name, noted = setting(key);
   const std::string cluster = source_.cluster_id + " ";
-  const std::string seen = noted.starts_with(cluster) ? noted.substr(cluster.size()) : "";
-  if (source_.incarnation > seen) plan_.notes.emplace(key, cluster + source_.incarnation);
-  if (source_.incarnation >= seen) return {};
+  const std::string rest = noted.starts_with(cluster) ? noted.substr(cluster.size()) : "";
+  const size_t space = std::min(rest.find(' '), rest.size());
+  const std::string seen = rest.substr(0, space), archives = rest.substr(std::min(space + 1, rest.size()));
+  const bool is_same = source_.incarnation == seen && archives_match(archives, source_.archives);
+  if (source_.incarnation > seen || (is_same && !source_.archives.empty() && source_.archives != archives))
+    plan_.notes.emplace(key, fmt::format("{}{} {}", cluster, source_.incarnation, source_.archives));
+  if (source_.incarnation > seen || is_same) return {};
   plan_.is_held = true;
   const std::string_view cause =
       source_.incarnation.empty()
           ? "has started empty and without its archive; give it the archive's settings, and recover it"
+      : !archives_match(archives, source_.archives)
+          ? "has started empty, with another bucket or prefix than it had; correct them, and recover it"
           : "is a cluster that another one has replaced; stop it, or point the link to its successor";
   return fmt::format(
       "the source {}. To copy from it as it is, run 'tributary config unset --broker-defaults {}' here",

@@ -33,9 +33,8 @@ Result<std::string> read_hold(Session& session) {
 Result<bool> awaits_restore(Session& session) {
   TRIBUTARY_ASSIGN(const std::string reason, read_hold(session));
   if (reason.empty()) return false;
-  TRIBUTARY_ASSIGN(auto settings, read_broker_defaults(session));
-  TRIBUTARY_ASSIGN(const std::string highest, read_highest_incarnation(session));
-  if (settings.contains(link::kNoHoldKey) && highest > settings[std::string(link::kIncarnationKey)])
+  TRIBUTARY_ASSIGN(const auto settings, read_broker_defaults(session));
+  if (settings.contains(link::kNoHoldKey) && reason.starts_with(link::kReplacedBy))
     return fail(Errc::kExists, "nothing is restored, because " + reason);
   return true;
 }
@@ -48,7 +47,8 @@ Result<bool> begin_hold(Session& session, const std::string& lost) {
 // A hold that is not decided yet waits for the store, so that is not asked again.
 Result<bool> end_hold(Session& session, bool dry_run) {
   std::vector<ConfigChange> changes{{ConfigOperation::kSet, std::string(link::kNoHoldKey), "true"},
-                                    {ConfigOperation::kDelete, std::string(link::kOrderedHoldKey), {}}};
+                                    {ConfigOperation::kDelete, std::string(link::kOrderedHoldKey), {}},
+                                    {ConfigOperation::kDelete, std::string(link::kCheckedArchivesKey), {}}};
   TRIBUTARY_ASSIGN(const std::string reason, read_reason_of_hold(session));
   if (!reason.starts_with(link::kUndecided)) {
     TRIBUTARY_ASSIGN(const std::string highest, read_highest_incarnation(session));

@@ -1,8 +1,10 @@
 // A link reports its mirrors even while it copies nothing. The positions of a gathering are only in its log.
 #include "archive/copied_offsets.h"
 
+#include "topics/declared_facts.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/link/definition.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/link/position.h"
 #include "tributary/ops/batches.h"
 #include "tributary/ops/links.h"
@@ -67,9 +69,14 @@ Status add_copied_offsets(const Neighbour& target, const RecoverOptions& options
                           const std::vector<std::string>& topics, std::vector<CopiedOffset>& known) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(*target.session, options.name));
   TRIBUTARY_ASSIGN(const auto gathered, gathered_into(link, topics));
+  TRIBUTARY_ASSIGN(const auto defaults, read_broker_defaults(*target.session));
+  const auto mirrors = link::MirrorTopics::read(&defaults, {});
   for (const LinkPartition& one : link.partitions) {
-    if (!gathered.contains(one.topic))
-      known.push_back({{one.source_topic, one.source_partition}, "", {target.name, one.topic, one.position}});
+    if (gathered.contains(one.topic)) continue;
+    const link::MirrorTopic* record = mirrors->find(one.topic);
+    const std::string id =
+        record == nullptr || record->topic_id.is_zero() ? "" : record->topic_id.to_string();
+    known.push_back({{one.source_topic, one.source_partition}, id, {target.name, one.topic, one.position}});
   }
   const std::string& lost = options.cluster.empty() ? options.id : options.cluster;
   for (const std::string& name : gathered) {

@@ -1,5 +1,7 @@
 #include "archive/recovered_links.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <ranges>
 
@@ -15,15 +17,18 @@ namespace {
 struct AwaitedLink {
   std::string from, to;
   Session *source, *target;
+  const std::vector<std::string>* deleted_topics = nullptr;  // of a source that is being recovered
 
   std::string subject() const { return fmt::format("link {} -> {}", from, to); }
 };
 
-std::vector<AwaitedLink> links_around(Session& session, const RecoverOptions& options) {
+std::vector<AwaitedLink> links_around(Session& session, const RecoverOptions& options,
+                                      const std::vector<std::string>& deleted_topics) {
   std::vector<AwaitedLink> links;
   for (const Neighbour& other : options.neighbours) {
     if (other.is_source) links.push_back({other.name, options.name, other.session, &session});
-    if (other.is_target) links.push_back({options.name, other.name, &session, other.session});
+    if (other.is_target)
+      links.push_back({options.name, other.name, &session, other.session, &deleted_topics});
   }
   return links;
 }
@@ -56,13 +61,34 @@ bool is_way_back(const AwaitedLink& awaited, const LinkStatus& link) {
          std::ranges::all_of(*topics, [](const auto& topic) { return topic.second; });
 }
 
+// Returns the mirrors whose source topics were deleted on purpose. They have nothing to do with the loss.
+std::set<std::string> mirrors_of_deleted(const AwaitedLink& awaited, const LinkStatus& link) {
+  const auto defaults = read_broker_defaults(*awaited.target);
+  const auto there = awaited.source->cluster().metadata(std::nullopt);
+  if (!defaults || !there) return {};
+  const auto records = link::MirrorTopics::read(&*defaults, {});
+  std::set<std::string> names;
+  for (const LinkTopic& refused : link.topics) {
+    const link::MirrorTopic* record = records->find(refused.name);
+    if (record != nullptr && there->find(record->topic) == nullptr &&
+        (awaited.deleted_topics == nullptr || std::ranges::count(*awaited.deleted_topics, record->topic) > 0))
+      names.insert(refused.name);
+  }
+  return names;
+}
+
 // Returns why the link does not run yet; empty if it does. Only a source that has answered tells a lag.
 std::string why_not_running(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
   if (!link) return link.error().message;
   if (link->state == "paused") return {};
-  if (link->state != "running") return link->reason.empty() ? link->state : link->reason;
-  if (link->partitions.empty()) return is_way_back(awaited, *link) ? "" : "it copies no partition";
+  const auto ended = link->state == "degraded" ? mirrors_of_deleted(awaited, *link) : std::set<std::string>{};
+  const auto has_ended = [&](const LinkTopic& refused) { return ended.contains(refused.name); };
+  if (link->state != "running" && (ended.empty() || !std::ranges::all_of(link->topics, has_ended)))
+    return link->reason.empty() ? link->state : link->reason;
+  if (link->partitions.empty() && ended.empty())
+    return is_way_back(awaited, *link) ? "" : "it copies no partition";
   for (const LinkPartition& one : link->partitions) {
+    if (ended.contains(one.topic)) continue;
     const bool has_fault = one.state == "failed" || one.state == "stalled" || one.state == "stopped";
     const bool is_at_rest = one.state == "promoted" || one.state == "paused" || one.state == "done";
     if (has_fault || (!is_at_rest && !one.lag))
@@ -96,6 +122,19 @@ std::string way_out(const AwaitedLink& awaited, const Result<LinkStatus>& link) 
                      awaited.to);
 }
 
+void note_failovers(Session& session, const AwaitedLink& awaited, const LinkStatus& link) {
+  std::set<std::string> topics;
+  for (const LinkPartition& one : link.partitions)
+    if (one.state == "promoted") topics.insert(one.source_topic);
+  if (!topics.empty())
+    session.report.note(
+        fmt::format("these topics have failed over to {0}: {2}. Their consumers there get the records that "
+                    "{1} has lost, so "
+                    "do not process those leftovers. To move the topics back, begin with 'tributary link "
+                    "failback {0}' in {1}",
+                    awaited.to, awaited.from, fmt::join(topics, ", ")));
+}
+
 // A partition either stops before such offsets, or has counted them.
 void report_missed(Session& session, const AwaitedLink& awaited, const LinkStatus& link) {
   std::set<std::string> names;
@@ -125,11 +164,12 @@ void report_missed(Session& session, const AwaitedLink& awaited, const LinkStatu
 
 }  // namespace
 
-Result<bool> await_links(Session& session, const RecoverOptions& options) {
+Result<bool> await_links(Session& session, const RecoverOptions& options,
+                         const std::vector<std::string>& deleted_topics) {
   bool have_all = true;
   const Deadline end = session.cluster().deadline();
   WaitNotes notes(session.report);
-  for (const AwaitedLink& awaited : links_around(session, options)) {
+  for (const AwaitedLink& awaited : links_around(session, options, deleted_topics)) {
     auto link = find_link(*awaited.target, awaited.from);
     std::string why = why_not_running(awaited, link);
     while (!why.empty() && (link || !is_final(link.error())) && Cluster::pause(end)) {
@@ -139,6 +179,7 @@ Result<bool> await_links(Session& session, const RecoverOptions& options) {
     }
     if (!link && link.error().code == Errc::kCancelled) return tl::unexpected(link.error());
     if (link && awaited.target == &session) report_missed(session, awaited, *link);
+    if (link && awaited.source == &session) note_failovers(session, awaited, *link);
     if (awaited.target == &session)
       have_all &=
           why.empty() && link->state == "running" && link->reason.empty() &&
@@ -147,9 +188,10 @@ Result<bool> await_links(Session& session, const RecoverOptions& options) {
       session.report.note(fmt::format("the {} is paused; 'tributary link resume {}' in {} lets it go on",
                                       awaited.subject(), awaited.from, awaited.to));
     } else if (why.empty()) {
-      session.report.note(
-          fmt::format("the {} runs{}", awaited.subject(),
-                      link->partitions.empty() ? ", and copies nothing until a failback" : ""));
+      session.report.note(fmt::format("the {} runs{}", awaited.subject(),
+                                      link->state == "degraded" ? ", apart from the mirrors of deleted topics"
+                                      : link->partitions.empty() ? ", and copies nothing until a failback"
+                                                                 : ""));
     } else {
       session.report.failure(awaited.subject(), fmt::format("{}. {}", why, way_out(awaited, link)));
     }

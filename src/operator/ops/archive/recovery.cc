@@ -12,6 +12,7 @@
 #include "archive/restore.h"
 #include "tributary/base/time_text.h"
 #include "tributary/link/hold.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/ops/archive_hold.h"
 #include "tributary/ops/configs.h"
 
@@ -43,7 +44,11 @@ std::optional<std::string> last_living(const std::vector<StoredTopic>& found) {
     }
   }
   if (living.empty()) return std::nullopt;
-  return choose_archived(living).id;
+  // A restored topic takes the place of its source, also if retention has left it no record to archive.
+  const auto record = link::parse_mirror_topic(living.back().record);
+  const bool is_restored = record && (record->link == link::kArchiveLink || record->is_restored) &&
+                           living.back().unfinished_copy_of.empty();
+  return is_restored ? living.back().id : choose_archived(living).id;
 }
 
 // Returns the id of the topic that this one is restored from; empty if it is none of that cluster.
@@ -122,14 +127,17 @@ Result<RecoveryStage> stage_of(Session& session, const RecoverOptions& options, 
   if (!topics.restored.empty()) return RecoveryStage::kDone;
   return fail(
       Errc::kNotFound,
-      fmt::format("{} has nothing to recover: it is not held, so it has not started empty, or 'archive "
-                  "resume' has let it start anew. 'tributary restore' brings single topics back, and "
-                  "--cluster names the id that a lost cluster had",
-                  options.name));
+      fmt::format(
+          "{} has nothing to recover: it is not held. If it has started empty, check that its brokers "
+          "have the bucket and the prefix of the lost cluster, or name that one's id with --cluster. "
+          "After 'archive resume', only 'tributary restore' brings topics back",
+          options.name));
 }
 
-// Sets the times of `source`.
+// Sets the times of `source`. A transaction's records and its commit marker get their times from different
+// brokers, and the marker can follow within the same millisecond.
 Status find_time_of_loss(Session& session, const LostTopics& topics, ArchiveSource& source) {
+  constexpr int64_t kClockToleranceMs = 100;
   TRIBUTARY_ASSIGN(const auto state, ask_archive(session, reports::kLastState, {source.cluster}));
   TRIBUTARY_ASSIGN(
       const auto offsets,
@@ -139,7 +147,9 @@ Status find_time_of_loss(Session& session, const LostTopics& topics, ArchiveSour
   for (const auto& [name, id] : topics.to_restore) ids.insert(id);
   if (!offsets.empty()) ids.insert(offsets.back().id);
   for (const reports::CompleteTopic& one : state.items)
-    if (ids.contains(one.topic_id.to_string())) source.complete_ms = std::min(source.complete_ms, one.until);
+    if (ids.contains(one.topic_id.to_string()))
+      source.complete_ms =
+          std::min(source.complete_ms, std::max<TimestampMs>(one.until - kClockToleranceMs, 0));
   return {};
 }
 
@@ -154,7 +164,7 @@ Status report_early_copies(Session& session, const LostTopics& topics, const Cop
       continue;
     session.report.failure(
         fmt::format("{} partition {}", one.source.first, one.source.second),
-        fmt::format("{}/{} has already gathered the first {} offsets that were written since the loss, and "
+        fmt::format("{}/{} has already copied the first {} offsets that were written since the loss, and "
                     "gets those records a second time",
                     one.copy.cluster, one.copy.topic, *one.copy.end));
   }
@@ -249,7 +259,7 @@ Result<Recovery> recover(Session& session, const RecoverOptions& options) {
                                         : restore_chosen(session, all, source, topics.to_restore, is_held));
   session.report.pass_footnotes();
   if (!options.dry_run) {
-    TRIBUTARY_ASSIGN(const bool links_have_all, await_links(session, options));
+    TRIBUTARY_ASSIGN(const bool links_have_all, await_links(session, options, topics.deleted));
     TRIBUTARY_TRY(settle_kept_records(session, links_have_all));
   }
   conclude_recovery(session.report, options, losses, recovery);

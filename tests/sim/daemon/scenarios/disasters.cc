@@ -1,8 +1,8 @@
 // Two regions and a centre. The seed loses, recovers, cuts, fails over and fails back whole clusters, and
-// adds partitions, in any order. Its operator abandons, repeats and misdirects recoveries, old machines
-// return, and disks go back to a snapshot. A record may only be missing if it was in no archive and in no
-// other cluster when its cluster was lost, or if `platform verify` names it. The regions register schemas all
-// the time, and the centre must have the right one for each record.
+// adds partitions, in any order. Its operator abandons, repeats and misdirects recoveries and mistypes
+// prefixes, old machines return, and disks go back to a snapshot. A record may only be missing if it was in
+// no archive and in no other cluster when its cluster was lost, or if `platform verify` names it. The regions
+// register schemas all the time, and the centre must have the right one for each record.
 #include <re2/re2.h>
 
 #include "os/network.h"
@@ -205,6 +205,19 @@ class Story {
     note_archived(name);
   }
 
+  // What the region accepts then is in no archive that a recovery reads.
+  void start_with_wrong_prefix(const std::string& region) {
+    platform_.cluster(region)["archive"]["s3"]["prefix"] = fmt::format("typo-{}/", ++typos_);
+    platform_.render();
+    platform_.start(region);
+    EVENTUALLY(at(region).partitions("bids").size() >= 2);
+    write_records(region);
+    os::sleep(below(3) * kSecond);
+    platform_.cluster(region).erase("archive");
+    platform_.render();
+    site_.stop(Platform::nodes(region));
+  }
+
   // A cluster whose archive has nothing is not lost, but new.
   void destroy(const std::string& name) {
     EVENTUALLY(!keys_with({platform_.id_of(name) + "/bids/", "/topic-"}).empty());
@@ -212,6 +225,7 @@ class Story {
     platform_.lose(name);
     admit_all();
     states_[name].is_held = true;
+    if (name != kCentre && below(4) == 0) start_with_wrong_prefix(name);
     platform_.start(name);
     EVENTUALLY(at(name).partitions("bids").size() >= 2);
   }
@@ -580,6 +594,7 @@ class Story {
   std::map<std::string, Platform::Disks> old_disks_;  // of the clusters that were lost
   std::vector<Sent> sent_;                            // by number
   std::map<int, Registered> schemas_;                 // by id
+  int typos_ = 0;
   bool has_rolled_back_ = false;
   std::set<int> repeated_;  // the records that may repeat, and do
 };

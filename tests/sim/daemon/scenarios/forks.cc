@@ -100,8 +100,7 @@ void rollbacks_in_any_order(Site& site) {
     const bool is_paused = below(2) == 0;
     if (is_paused) central.tool("link pause eu");
     copies.push_back(platform.take_disks("eu"));
-    if (step > 0 && below(3) > 0)
-      copies.resize(static_cast<size_t>(1 + below(static_cast<int>(copies.size()) - 1)));
+    if (step > 0 && below(3) > 0) copies.resize(1 + os::chance().below(copies.size() - 1));
     start_region(platform, copies.back());
     write_some(platform, next, 1 + below(4));
     EVENTUALLY(central.attempt("link resume eu") && centre_has_all(platform, "orders"));

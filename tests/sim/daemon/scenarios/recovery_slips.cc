@@ -157,6 +157,90 @@ void region_gets_its_archive_late(Site& site) {
   says(platform.run("verify", "--deep"), 0);
 }
 
+// The second time, the right archive has a higher incarnation than the empty cluster.
+void first_start_has_a_wrong_prefix(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  int end = 100;
+  for (const std::string name : {"eu", "eu", "central"}) {
+    platform.description["archive"]["s3"]["prefix"] = fmt::format("typo-{}/", end);
+    platform.render();
+    platform.start_empty(name);
+    for (const char* topic : {"orders", "bids"}) platform.at("eu").produce(topic, Range{end, end + 10});
+    end += 10;
+    os::sleep(3 * kSecond);
+    if (name == "eu") EVENTUALLY(has(platform.run("status").errors, "another bucket or prefix"));
+    says(platform.run("recover", name), 1, {"the bucket and the prefix"});
+    platform.description["archive"]["s3"].erase("prefix");
+    platform.render();
+    platform.deploy(name);
+    says(platform.run("recover", name), 0);
+    for (const char* topic : {"eu.orders", "bids"})
+      EVENTUALLY(platform.values("central", topic) == sorted(Words(Range{0, end})));
+    for (const char* each : {"eu", "central"}) platform.wait_until_archived(each);
+  }
+  says(platform.run("verify", "--deep"), 0);
+}
+
+void running_region_gets_another_prefix(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  int end = 100;
+  for (const char* prefix : {"second/", ""}) {
+    platform.cluster("eu")["archive"]["s3"]["prefix"] = prefix;
+    platform.render();
+    platform.deploy("eu");
+    platform.at("eu").produce("orders", Range{end, end + 10});
+    platform.at("central").expect_records("eu.orders", Range{0, end += 10});
+    platform.wait_until_archived("eu");
+  }
+}
+
+void emptied_topic_is_recovered_twice(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  for (const char* topic : {"orders", "bids"})
+    platform.at("eu").tool("topic trim-prefix {} -p 0 -o end --no-confirm", topic);
+  for (int turn = 0; turn < 2; ++turn) {
+    platform.wait_until_archived("eu");
+    platform.start_empty("eu");
+    says(platform.run("recover", "eu"), 0, {"with 0 records"});
+    EXPECT(platform.at("eu").partition("orders").end == 100);
+  }
+  says(platform.run("verify", "--deep"), 0);
+}
+
+void mirrors_of_earlier_topics_are_no_loss(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1]["topics"] = "order.*";
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu");
+  eu.tool("topic create orders2 -p 1");
+  eu.produce("orders2", Range{0, 10});
+  platform.at("central").expect_records("eu.orders2", Range{0, 10});
+  eu.tool("topic delete orders2");
+  for (const char* name : {"eu", "central"}) platform.wait_until_archived(name);
+  for (const char* name : {"eu", "central"}) {
+    platform.start_empty(name);
+    says(platform.run("recover", name), 0, {"apart from the mirrors of deleted topics"});
+  }
+  eu.tool("topic create orders2 -p 1");
+  eu.produce("orders2", Range{0, 1});
+  platform.wait_until_archived("eu");
+  platform.start_empty("eu");
+  EXPECT(!has(platform.run("recover", "eu --timeout 5s").errors, "leftovers"));
+}
+
+void region_has_failed_over(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  platform.start_empty("eu");
+  platform.at("central").tool("link failover eu");
+  EVENTUALLY(has(platform.at("central").tool("config get --broker-defaults tributary.mirror.eu.orders"),
+                 "promoted"));
+  EXPECT(has(platform.run("recover", "eu --timeout 5s").errors, "have failed over to central: orders"));
+}
+
 void region_begins_anew_without_its_archive(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
@@ -325,6 +409,25 @@ void job_repeats_the_input_of_a_torn_transaction(Site& site) {
   EXPECT(eu.committed("job", "bids") == 50 && eu.read("orders").back() == "<value-1>");
 }
 
+// The broker with the offsets is behind the one with the record, and the transaction takes less than that.
+void torn_transaction_under_different_clocks(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu");
+  Teller job(site, "job");
+  job.send("orders", 1).send_offset("job", "bids", 50).commit();
+  const int coordinator = eu.json("group describe job").at(0).at("coordinator");
+  eu.place("orders", {coordinator % 3 + 1, (coordinator + 1) % 3 + 1, coordinator});
+  platform.wait_until_archived("eu");
+  deny("PUT", "/orders/");
+  site[coordinator].machine.wall_offset -= 90 * kMillisecond;
+  job.send("orders", 2).send_offset("job", "bids", 100).commit();
+  os::sleep(3 * kSecond);
+  platform.start_empty("eu");
+  says(platform.run("recover", "eu"), 1, {"in doubt"});
+  EXPECT(eu.committed("job", "bids") == 50);
+}
+
 void torn_transaction_is_reported(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
@@ -338,18 +441,29 @@ void torn_transaction_is_reported(Site& site) {
   says(platform.run("recover", "eu"), 1, {"transactions in doubt in bids"});
 }
 
-const Subject kSubject("recovery-slips",
-                       {SCENARIO(abandoned_command), SCENARIO(two_commands_at_once),
-                        SCENARIO(operator_gives_up_the_records_aside),
-                        SCENARIO(old_machines_become_the_cluster_again),
-                        SCENARIO(damaged_topic_blocks_no_other), SCENARIO(id_of_another_cluster),
-                        SCENARIO(region_begins_anew_without_its_archive), SCENARIO(centre_with_a_new_id),
-                        SCENARIO(centre_gets_its_archive_late), SCENARIO(region_gets_its_archive_late),
-                        SCENARIO(held_source_without_its_topics_has_not_deleted_them),
-                        SCENARIO(old_machines_return), SCENARIO(expired_and_trimmed_records_stay_away),
-                        SCENARIO(deleted_declarations_stay_deleted), SCENARIO(each_kind_of_config_comes_back),
-                        SCENARIO(job_repeats_the_input_of_a_torn_transaction),
-                        SCENARIO(torn_transaction_is_reported)});
+const Subject kSubject("recovery-slips", {SCENARIO(abandoned_command),
+                                          SCENARIO(two_commands_at_once),
+                                          SCENARIO(operator_gives_up_the_records_aside),
+                                          SCENARIO(old_machines_become_the_cluster_again),
+                                          SCENARIO(damaged_topic_blocks_no_other),
+                                          SCENARIO(id_of_another_cluster),
+                                          SCENARIO(first_start_has_a_wrong_prefix),
+                                          SCENARIO(running_region_gets_another_prefix),
+                                          SCENARIO(emptied_topic_is_recovered_twice),
+                                          SCENARIO(mirrors_of_earlier_topics_are_no_loss),
+                                          SCENARIO(region_has_failed_over),
+                                          SCENARIO(torn_transaction_under_different_clocks),
+                                          SCENARIO(region_begins_anew_without_its_archive),
+                                          SCENARIO(centre_with_a_new_id),
+                                          SCENARIO(centre_gets_its_archive_late),
+                                          SCENARIO(region_gets_its_archive_late),
+                                          SCENARIO(held_source_without_its_topics_has_not_deleted_them),
+                                          SCENARIO(old_machines_return),
+                                          SCENARIO(expired_and_trimmed_records_stay_away),
+                                          SCENARIO(deleted_declarations_stay_deleted),
+                                          SCENARIO(each_kind_of_config_comes_back),
+                                          SCENARIO(job_repeats_the_input_of_a_torn_transaction),
+                                          SCENARIO(torn_transaction_is_reported)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::recovery_slips

@@ -1,6 +1,7 @@
 #include "world/bucket.h"
 
 #include "tributary/base/assert.h"
+#include "tributary/config/values.h"
 #include "tributary/stores/archive_store.h"
 #include "tributary/stores/hourly_store.h"
 #include "world/journal.h"
@@ -16,38 +17,53 @@ Status pass_gate(std::string_view method, const std::string& key) {
 
 class BucketClient final : public archive::ObjectStore {
  public:
-  explicit BucketClient(const std::atomic<bool>& cancelled) : cancelled_(cancelled) {}
+  explicit BucketClient(const std::atomic<bool>& cancelled, std::string prefix = "")
+      : cancelled_(cancelled), prefix_(std::move(prefix)) {}
 
-  Status put(const std::string& key, ByteView content) override {
+  std::string name() const override {
+    return ObjectStore::name() + (prefix_.empty() ? "" : " at " + prefix_);
+  }
+  Status put(const std::string& name, ByteView content) override {
+    const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("PUT", key));
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       if (!bucket().objects.put(key, bytes)) found("overwritten", "the object {} gets other bytes", key);
       return Status();
     });
   }
-  Status put_new(const std::string& key, ByteView content) override {
+  Status put_new(const std::string& name, ByteView content) override {
+    const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("PUT", key));
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       return bucket().objects.put_new(key, bytes);
     });
   }
-  Status replace(const std::string& key, ByteView content) override {
+  Status replace(const std::string& name, ByteView content) override {
+    const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("PUT", key));
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       return bucket().objects.replace(key, bytes);
     });
   }
-  Status remove(const std::string& key) override {
+  Status remove(const std::string& name) override {
+    const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("DELETE", key));
     return change([key] { return bucket().objects.remove(key); });
   }
-  Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) override {
+  Result<std::vector<uint8_t>> get(const std::string& name, uint64_t position, uint64_t size) override {
+    const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("GET", key));
     return ask([&] { return bucket().objects.get(key, position, size); });
   }
   Result<archive::Listing> list(const archive::ListRequest& request) override {
-    TRIBUTARY_TRY(pass_gate("LIST", request.prefix));
-    return ask([&] { return bucket().objects.list(request); });
+    const archive::ListRequest whole{prefix_ + request.prefix,
+                                     request.after.empty() ? "" : prefix_ + request.after, request.delimiter};
+    TRIBUTARY_TRY(pass_gate("LIST", whole.prefix));
+    TRIBUTARY_ASSIGN(archive::Listing found, ask([&] { return bucket().objects.list(whole); }));
+    for (archive::Listing::Object& object : found.objects) object.key.erase(0, prefix_.size());
+    for (std::string& folder : found.prefixes) folder.erase(0, prefix_.size());
+    found.next.erase(0, prefix_.size());
+    return found;
   }
 
  private:
@@ -79,6 +95,7 @@ class BucketClient final : public archive::ObjectStore {
   }
 
   const std::atomic<bool>& cancelled_;
+  const std::string prefix_;
 };
 
 }  // namespace
@@ -92,9 +109,10 @@ Bucket& bucket() {
 
 namespace tributary::stores {
 
-std::unique_ptr<archive::ObjectStore> open_archive(const config::Values&, const cloud::Surroundings&,
+std::unique_ptr<archive::ObjectStore> open_archive(const config::Values& values, const cloud::Surroundings&,
                                                    const std::atomic<bool>& cancelled) {
-  return std::make_unique<sim::daemon::BucketClient>(cancelled);
+  return std::make_unique<sim::daemon::BucketClient>(cancelled,
+                                                     values.get_string("tributary.archive.s3.prefix"));
 }
 
 std::unique_ptr<archive::FileStore> open_hdfs(const config::Values&, NodeId,
