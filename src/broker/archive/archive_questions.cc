@@ -174,7 +174,9 @@ Result<Parts> list_ends(ArchiveService& service, const std::string& question) {
   return in_parts(std::move(list));
 }
 
+// A recovery asks each broker this first. One that has just started then knows whether the cluster is held.
 Result<Parts> tell_last_state(ArchiveService& service, const std::string& question) {
+  std::ignore = service.hold_watch->allow_writes();
   const std::string cluster = reports::kLastState.read(question).cluster;
   TRIBUTARY_ASSIGN(const auto recorded, archive::read_recorded_logs(*service.store, cluster));
   reports::LastState state{{}, recorded.written_ms};

@@ -45,7 +45,7 @@ void ArchiveState::run() {
   constexpr std::chrono::milliseconds kLongestPause{10'000};
   if (service_.problems.has(ArchiveTrouble::kHold)) return problem_.clear();
   const Status kept = service_.hold_watch->allow_writes().and_then([this] { return keep_all(); });
-  if (kept) return problem_.clear();
+  if (kept || service_.problems.has(ArchiveTrouble::kHold)) return problem_.clear();
   problem_.raise("cannot archive the settings of the cluster and its topics, trying again later: " +
                  kept.error().message);
   keeping_.run_after(std::min(service_.interval.load(), kLongestPause));

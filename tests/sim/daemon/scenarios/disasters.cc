@@ -474,6 +474,16 @@ class Story {
     if (has_rolled_back_) at(kCentre).attempt("link resume {}", region);
   }
 
+  // A compacted mirror that may have missed tombstones stops if it has the last copy of some records. The
+  // operator does what its messages say.
+  void copy_stopped_budgets_anew(const std::string& region) const {
+    const std::string link = at(kCentre).attempt("link describe {} --output json", region).output;
+    if (has(link, fmt::format("and then delete {}.budgets", region)))
+      at(kCentre).tool("topic delete {}.budgets", region);
+    if (has(link, fmt::format("config unset --broker-defaults tributary.mirror.{}.budgets", region)))
+      at(kCentre).attempt("config unset --broker-defaults tributary.mirror.{}.budgets", region);
+  }
+
   void await_copies(const std::string& region, const std::string& topic) const {
     const std::set<int> there = numbers_at(region, {topic});
     wait_until("the centre has all records of the region", kPatience, [&] {
@@ -520,8 +530,11 @@ class Story {
         const Words values = at(name).read(topic);
         return Words(values.end() - std::min<ptrdiff_t>(std::ssize(values), kKeys), values.end());
       };
-      EVENTUALLY(
-          (resume_forked_mirrors(region), latest(kCentre, region + ".budgets") == latest(region, "budgets")));
+      wait_until("the centre has the latest budgets", kPatience, [&] {
+        resume_forked_mirrors(region);
+        copy_stopped_budgets_anew(region);
+        return latest(kCentre, region + ".budgets") == latest(region, "budgets");
+      });
     }
     os::sleep(3 * kSecond);  // for the group's offsets
     Ids all;
