@@ -70,7 +70,8 @@ std::set<std::string> mirrors_of_deleted(const AwaitedLink& awaited, const LinkS
   std::set<std::string> names;
   for (const LinkTopic& refused : link.topics) {
     const link::MirrorTopic* record = records->find(refused.name);
-    if (record != nullptr && there->find(record->topic) == nullptr &&
+    if (record != nullptr && record->link == link.name && is_copied(record->state) &&
+        there->find(record->topic) == nullptr &&
         (awaited.deleted_topics == nullptr || std::ranges::count(*awaited.deleted_topics, record->topic) > 0))
       names.insert(refused.name);
   }
@@ -127,12 +128,11 @@ void note_failovers(Session& session, const AwaitedLink& awaited, const LinkStat
   for (const LinkPartition& one : link.partitions)
     if (one.state == "promoted") topics.insert(one.source_topic);
   if (!topics.empty())
-    session.report.note(
-        fmt::format("these topics have failed over to {0}: {2}. Their consumers there get the records that "
-                    "{1} has lost, so "
-                    "do not process those leftovers. To move the topics back, begin with 'tributary link "
-                    "failback {0}' in {1}",
-                    awaited.to, awaited.from, fmt::join(topics, ", ")));
+    session.report.note(fmt::format(
+        "these topics have failed over to {0}: {2}. Their consumers there get the records that {1} has lost, "
+        "so do not process those leftovers. To move the topics back, begin with 'tributary link failback "
+        "{0}' in {1}",
+        awaited.to, awaited.from, fmt::join(topics, ", ")));
 }
 
 // A partition either stops before such offsets, or has counted them.

@@ -184,11 +184,16 @@ TEST_P(LogDirFailuresTest, Stop_SaysWhetherAllLogsWereClosed) {
   const int32_t lost = partitions_in("a").front();
   ASSERT_EQ(produced(lost), ErrorCode::kNone);
   EXPECT_TRUE(broker_.broker().stop());
-  broker_.restart();
-  ASSERT_EQ(produced(lost), ErrorCode::kNone);
-  disk_.breaks(dir("a"));
   // A flush in the background can find the fault first. The stop then has nothing to close there.
-  EXPECT_TRUE(!broker_.broker().stop() || offline() == 1);
+  bool has_failed = false;
+  for (int attempt = 0; attempt < 5 && !has_failed; ++attempt) {
+    disk_.breaks("");
+    broker_.restart();
+    ASSERT_EQ(produced(lost), ErrorCode::kNone);
+    disk_.breaks(dir("a"));
+    has_failed = !broker_.broker().stop();
+  }
+  EXPECT_TRUE(has_failed);
 }
 
 TEST_P(LogDirFailuresTest, TheOneOfTheMetadata_EndsTheNode) {
