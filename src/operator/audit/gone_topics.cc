@@ -19,6 +19,16 @@ bool is_mirrored_again(const Side& source, const std::string& name, const report
   return record && !has_left_its_source(record->state) && lives_on(source, name, record->topic_id);
 }
 
+// A later topic of its name was restored from it. A failback has then replaced that one's ancestors.
+bool has_successor(const std::vector<reports::StoredTopic>& all, const reports::StoredTopic& topic) {
+  return std::ranges::any_of(all, [&](const reports::StoredTopic& other) {
+    const auto record = link::parse_mirror_topic(other.record);
+    if (!record || !other.unfinished_copy_of.empty()) return false;
+    return record->link == link::kArchiveLink ? record->topic_id.to_string() == topic.id
+                                              : record->predecessor.ends_with("/" + topic.id);
+  });
+}
+
 bool has_archive(Side& side) {
   std::optional<Error> unreached;
   const auto status = ops::read_archive_status(side.session(), &unreached);
@@ -58,7 +68,7 @@ Status add_unseen(Route& route, const FlowPatterns& patterns, const Subject& lin
     for (const reports::StoredTopic& topic : stored) {
       const Uuid id = Uuid::parse(topic.id).value_or(Uuid{});
       if (lives_on(source, name, id) || is_mirrored_again(source, name, topic) ||
-          !topic.unfinished_copy_of.empty())
+          has_successor(stored, topic) || !topic.unfinished_copy_of.empty())
         continue;
       for (const OwedTopic& owed : selected) {
         const auto since = owed_since(route, link.link, owed);

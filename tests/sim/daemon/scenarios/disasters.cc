@@ -25,12 +25,13 @@ struct Sent {
   int partition = 0;
   std::string home;  // the cluster that must have it, and whose loss may lose it
   bool is_owed = true;
-  bool is_archived = false;   // by its home
-  bool is_forbidden = false;  // its transaction was not committed
-  bool is_read = false;       // by the group, in its region
-  bool is_trimmed = false;    // a restore brings it back to its region, but not to the centre
-  bool may_repeat = false;    // after a rollback of its region, if `verify` names it
-  Offset offset = -1;         // in its region; known for some bids
+  bool is_archived = false;       // by its home
+  bool is_forbidden = false;      // its transaction was not committed
+  bool is_read = false;           // by the group, in its region
+  bool is_trimmed = false;        // a restore brings it back to its region, but not to the centre
+  bool follows_rollback = false;  // of its region
+  bool may_repeat = false;        // after a rollback of its region, if `verify` names it
+  Offset offset = -1;             // in its region; known for some bids
   std::string in_centre() const { return topic == "bids" ? topic : region + ".orders"; }
 };
 
@@ -45,6 +46,7 @@ struct State {
   bool is_held = false;
   bool is_cut = false;          // a region from the centre
   bool is_failed_over = false;  // of a region: its orders are written in the centre
+  Offset reused_until = 0;      // of bids partition 0: a rollback has given earlier offsets to other records
   int partitions = 2;           // of bids
 };
 
@@ -104,6 +106,7 @@ class Story {
 
   int note(const std::string& region, const std::string& topic, int partition, const std::string& home) {
     sent_.push_back({region, topic, partition, home});
+    sent_.back().follows_rollback = states_[region].reused_until > 0;
     return static_cast<int>(sent_.size()) - 1;
   }
 
@@ -321,6 +324,7 @@ class Story {
       one.home = kCentre;
       one.is_owed &= name != kCentre && copied.contains(static_cast<int>(number));
     }
+    states_[name].reused_until = std::max(states_[name].reused_until, at(name).partition("bids").end);
     platform_.take_disks(name);
     start_with(name, snapshot);
     admit_all();
@@ -361,7 +365,8 @@ class Story {
         sent_.at(static_cast<size_t>(number)).offset = std::stoll(line);
   }
 
-  // The region deletes bids that the link may not have read.
+  // The region deletes bids that the link may not have read. Nothing can name those that had reused offsets,
+  // because the evidence of the fork goes with them.
   void trim(const std::string& region) {
     if (states_[region].is_held) return;
     if (below(2) == 0) cut(region);
@@ -369,7 +374,16 @@ class Story {
     archive_and_stop(region);
     admit_all();
     learn_offsets(region, 0);
-    for (Sent& one : sent_) one.is_trimmed |= one.region == region && one.offset >= 0;
+    const std::set<int> copied = states_[kCentre].is_held || states_[region].reused_until == 0
+                                     ? std::set<int>{}
+                                     : numbers_at(kCentre, {"bids"});
+    for (int number = 0; number < std::ssize(sent_); ++number) {
+      Sent& one = sent_[static_cast<size_t>(number)];
+      if (one.region != region || one.offset < 0) continue;
+      one.is_trimmed = true;
+      one.is_owed &=
+          !one.follows_rollback || one.offset >= states_[region].reused_until || copied.contains(number);
+    }
     at(region).tool("topic trim-prefix bids -p 0 -o end --no-confirm");
   }
 
