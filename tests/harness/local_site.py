@@ -107,7 +107,8 @@ class Site:
         variables = {"ZONE": broker.zone, "ARCHIVE_BUCKET": NAME, "TLS_KEYSTORE": str(self.secret(broker.cluster, "keystore")),
                      "TLS_TRUSTSTORE": str(self.secret(broker.cluster, "truststore"))}
         for file in self.secret(broker.cluster, "").glob("*-password*"):
-            variables[f"{file.name.replace('-password', '')}_password".upper().replace("-", "_")] = file.read_text()
+            user = file.name.replace("bidder-password-of", "bidder").replace("-password", "")  # with stand_in: bidder@REGION
+            variables[f"{user}_password".upper().replace("-", "_")] = file.read_text()
         return variables | {"NODE_PASSWORD": variables.get("NODE2_PASSWORD") or variables["NODE_PASSWORD"]}
 
     def start(self, broker: Broker, shards: int) -> None:

@@ -74,17 +74,25 @@ Status SpanReader::check_sizes() const {
   return {};
 }
 
+// A recovery leaves out only what has expired. A control batch can have any timestamp, and a link would take
+// its offset for that of a lost record.
 Status SpanReader::find_begin() {
   begin_ = end_;
+  bool has_expired = false;
   for (const Piece& piece : timeline_.pieces()) {
-    if (piece.object.latest < span_.from || (retained_ && piece.until <= retained_->log_start)) continue;
+    const bool is_old =
+        piece.object.latest < span_.from || (retained_ && piece.until <= retained_->log_start);
+    has_expired |= is_old;
+    if (is_old) continue;
     TRIBUTARY_ASSIGN(const auto batches, get(piece, piece.from, piece.until));
     for (ByteView rest = batches; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
+      const Offset first = std::max(batch->base_offset(), piece.from);
       if (batch->max_timestamp() >= span_.from) {
-        begin_ = std::max(batch->base_offset(), piece.from);
+        begin_ = retained_ && !has_expired ? timeline_.start() : first;
         return {};
       }
+      has_expired |= !batch->is_control();
       rest = rest.subspan(batch->size());
     }
   }

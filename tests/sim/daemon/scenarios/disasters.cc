@@ -30,6 +30,7 @@ struct Sent {
   bool is_read = false;           // by the group, in its region
   bool is_trimmed = false;        // a restore brings it back to its region, but not to the centre
   bool follows_rollback = false;  // of its region
+  bool is_leftover = false;       // its region had lost it before a failover, so copied offsets may pass it
   bool may_repeat = false;        // after a rollback of its region, if `verify` names it
   Offset offset = -1;             // in its region; known for some bids
   std::string in_centre() const { return topic == "bids" ? topic : region + ".orders"; }
@@ -450,13 +451,14 @@ class Story {
     states_[region].is_failed_over = true;
     archive_and_stop(kCentre);  // else its loss would undo the failover
     admit_all();
-    const std::set<int> copied = numbers_at(kCentre, {topic});
+    const std::set<int> copied = numbers_at(kCentre, {topic}), in_region = numbers_at(region, {"orders"});
     for (int number = 0; number < std::ssize(sent_); ++number) {
       Sent& one = sent_[static_cast<size_t>(number)];
       if (one.in_centre() != topic) continue;
       one.is_owed &= copied.contains(number);  // the failback deletes the others
       one.home = kCentre;
       one.is_archived = true;
+      one.is_leftover |= !in_region.contains(number);
     }
   }
 
@@ -531,7 +533,7 @@ class Story {
       if (one.is_forbidden) found("uncommitted", "{} has {}", topic, line);
       if (std::exchange(last[{one.region, one.partition}], number) > number)
         found("reordered", "{}: {}", topic, line);
-      if (std::stoll(line) < committed && in_regions.contains(number) && !one.is_read)
+      if (std::stoll(line) < committed && in_regions.contains(number) && !one.is_read && !one.is_leftover)
         found("skipped", "the group is at {} of {}-{}, and has not read {}", committed, topic, partition,
               line);
     }

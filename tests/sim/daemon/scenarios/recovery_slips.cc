@@ -196,6 +196,21 @@ void running_region_gets_another_prefix(Site& site) {
   }
 }
 
+// The records of the hold begin the log, behind a control batch without a recent timestamp.
+void first_offset_is_no_record(Site& site) {
+  Platform platform(site);
+  begin_with_records(platform);
+  const Operator eu = platform.at("eu");
+  platform.start_empty("eu");
+  EVENTUALLY(eu.partitions("bids").size() == 2);
+  eu.produce("bids", Range{100, 110}, 1);
+  says(platform.run("recover", "eu"), 0);
+  platform.wait_until_archived("eu");
+  platform.start_empty("eu");
+  says(platform.run("recover", "eu"), 0);
+  EXPECT(eu.partition("bids", 1).start == 0);
+}
+
 void emptied_topic_is_recovered_twice(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
@@ -447,6 +462,7 @@ const Subject kSubject("recovery-slips", {SCENARIO(abandoned_command),
                                           SCENARIO(old_machines_become_the_cluster_again),
                                           SCENARIO(damaged_topic_blocks_no_other),
                                           SCENARIO(id_of_another_cluster),
+                                          SCENARIO(first_offset_is_no_record),
                                           SCENARIO(first_start_has_a_wrong_prefix),
                                           SCENARIO(running_region_gets_another_prefix),
                                           SCENARIO(emptied_topic_is_recovered_twice),
