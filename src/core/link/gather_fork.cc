@@ -49,10 +49,11 @@ FetchAction GatherSource::hear_witness(const wire::FetchResponse::PartitionData&
                                                                    : trust_witness();
 }
 
-// The source has not returned the batch.
+// The source has not returned the batch. If it has deleted it, an end below it that it has reported before is
+// all the evidence that there will be.
 FetchAction GatherSource::seek_witness(Offset start, Offset end) {
   const Offset offset = witnesses_[hearing_->left - 1].offset;
-  if (offset < start) return trust_witness();
+  if (offset < start) return truncation_.is_suspected() ? drop_witness(kNoLeaderEpoch) : trust_witness();
   const bool is_after_fork = hearing_->left < witnesses_.size() && end <= offset;
   if (is_after_fork || truncation_.is_cut(end <= offset)) return drop_witness(kNoLeaderEpoch);
   return {FetchAction::Kind::kBackOff, -1,

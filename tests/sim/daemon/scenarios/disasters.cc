@@ -48,6 +48,7 @@ struct State {
   bool is_cut = false;          // a region from the centre
   bool is_failed_over = false;  // of a region: its orders are written in the centre
   Offset reused_until = 0;      // of bids partition 0: a rollback has given earlier offsets to other records
+  Offset hidden_until = 0;      // the same, at the time of the last trim
   int partitions = 2;           // of bids
 };
 
@@ -366,8 +367,12 @@ class Story {
         sent_.at(static_cast<size_t>(number)).offset = std::stoll(line);
   }
 
-  // The region deletes bids that the link may not have read. Nothing can name those that had reused offsets,
-  // because the evidence of the fork goes with them.
+  // A link cannot notice a fork once the region has deleted the batches that it would compare.
+  bool has_hidden_fork(const Sent& one) const {
+    return one.follows_rollback && one.offset >= 0 && one.offset < states_.at(one.region).hidden_until;
+  }
+
+  // The region deletes bids that the link may not have read.
   void trim(const std::string& region) {
     if (states_[region].is_held) return;
     if (below(2) == 0) cut(region);
@@ -375,16 +380,8 @@ class Story {
     archive_and_stop(region);
     admit_all();
     learn_offsets(region, 0);
-    const std::set<int> copied = states_[kCentre].is_held || states_[region].reused_until == 0
-                                     ? std::set<int>{}
-                                     : numbers_at(kCentre, {"bids"});
-    for (int number = 0; number < std::ssize(sent_); ++number) {
-      Sent& one = sent_[static_cast<size_t>(number)];
-      if (one.region != region || one.offset < 0) continue;
-      one.is_trimmed = true;
-      one.is_owed &=
-          !one.follows_rollback || one.offset >= states_[region].reused_until || copied.contains(number);
-    }
+    for (Sent& one : sent_) one.is_trimmed |= one.region == region && one.offset >= 0;
+    states_[region].hidden_until = states_[region].reused_until;
     at(region).tool("topic trim-prefix bids -p 0 -o end --no-confirm");
   }
 
@@ -500,14 +497,18 @@ class Story {
       at(kCentre).attempt("config unset --broker-defaults tributary.mirror.{}.budgets", region);
   }
 
-  void await_copies(const std::string& region, const std::string& topic) const {
+  void await_copies(const std::string& region, const std::string& topic) {
+    if (topic == "bids") learn_offsets(region, 0);
     const std::set<int> there = numbers_at(region, {topic});
     wait_until("the centre has all records of the region", kPatience, [&] {
       resume_forked_mirrors(region);
       Ids missing;
       std::ranges::set_difference(there, numbers_at(kCentre, {topic == "bids" ? topic : region + ".orders"}),
                                   std::back_inserter(missing));
-      std::erase_if(missing, [&](int number) { return sent_.at(static_cast<size_t>(number)).is_trimmed; });
+      std::erase_if(missing, [&](int number) {
+        const Sent& one = sent_.at(static_cast<size_t>(number));
+        return one.is_trimmed || has_hidden_fork(one);
+      });
       if (!missing.empty()) unmet(fmt::format("it lacks {} of {} in {}", missing, topic, region));
       return true;
     });
@@ -599,7 +600,9 @@ class Story {
       });
       if (is_there && is_named)
         found("broken promise", "verify {} names {}, which is there", options, number);
-      if (one.is_owed && !is_there && !is_named)
+      // Only the records themselves show such a fork.
+      const bool is_beyond_proof = has_hidden_fork(one) && (one.is_trimmed || options.empty());
+      if (one.is_owed && !is_there && !is_named && !is_beyond_proof)
         found("lost", "{} of {} in {}, and verify {} does not name it", number, one.topic, one.region,
               options);
     }

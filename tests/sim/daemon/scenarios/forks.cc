@@ -1,4 +1,5 @@
 // A region goes back to a copy of its disks, and gives the offsets that links have read to other records.
+#include "os/network.h"
 #include "scenarios/archived.h"
 #include "scenarios/platform.h"
 
@@ -84,6 +85,31 @@ void source_ends_one_record_early(Site& site) {
   for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{10, 19});
   EVENTUALLY(central.attempt("link resume eu") && centre_has_all(platform, "orders"));
   EVENTUALLY(platform.values("central", "bids") == sorted(Words(Range{0, 19})));
+}
+
+// The link has seen the shorter log, but is cut off before it is sure. Then the region deletes the batch that
+// the link would compare.
+void suspected_fork_loses_its_evidence(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][0]["lost"] = "gap";
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  const Platform::Disks copy = platform.take_disks("eu");
+  start_region(platform, copy);
+  for (const Range values : {Range{0, 10}, Range{10, 20}}) eu.produce("bids", values);
+  await_copies(platform);
+  platform.take_disks("eu");
+  start_region(platform, copy);
+  EVENTUALLY(
+      has(platform.at("central").attempt("link describe eu --output json").output, "which was read before"));
+  for (const int from : Platform::nodes("eu"))
+    for (const int to : Platform::nodes("central")) site.cut(from, to);
+  eu.produce("bids", Range{20, 35});
+  eu.tool("topic trim-prefix bids -p 0 -o end --no-confirm");
+  eu.produce("bids", Range{35, 45});
+  os::heal_network();
+  await_copies(platform);
+  says(platform.run("verify"), 1, {"the source deleted them before the link could read them"});
 }
 
 // The seed chooses which copy of the disks comes back, how much is written, and whether the link watches.
@@ -186,7 +212,8 @@ void group_configs_follow_the_source(Site& site) {
 
 const Subject kSubject("forks",
                        {SCENARIO(mirror_goes_on_after_resume), SCENARIO(source_ends_one_record_early),
-                        SCENARIO(rollbacks_in_any_order), SCENARIO(verify_notices_a_rollback_before_the_link),
+                        SCENARIO(rollbacks_in_any_order), SCENARIO(suspected_fork_loses_its_evidence),
+                        SCENARIO(verify_notices_a_rollback_before_the_link),
                         SCENARIO(archive_keeps_one_history_of_an_empty_partition),
                         SCENARIO(group_configs_follow_the_source)});
 
