@@ -7,7 +7,8 @@
 namespace tributary::broker {
 namespace {
 
-constexpr auto kAskEvery = std::chrono::milliseconds(200);
+// After a change of the metadata, the leaders usually have news as soon as they have applied it.
+constexpr std::chrono::milliseconds kAskEvery{200}, kAskAfterChange{30};
 constexpr int64_t kPromotionTimeoutMs = 5'000;
 
 void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& ends,
@@ -45,7 +46,9 @@ void Promotions::follow(control::ImagePtr image, std::shared_ptr<const link::Mir
     any_ = false;
     mirrors_->for_each([this](const auto&, const auto& mirror) { any_ |= is_on_its_way(mirror.state); });
   }
-  if ((any_ || link::has_recovery(*image_)) && !asking_) ask();
+  if (!any_ && !link::has_recovery(*image_)) return;
+  if (!asking_) return ask();
+  if (timer_.time_left() > kAskAfterChange) ask_in(kAskAfterChange);
 }
 
 void Promotions::report_recovery(LinkReport& report) const {
@@ -113,11 +116,11 @@ void Promotions::finish() {
 }
 
 void Promotions::ask_again() {
-  if (std::exchange(asking_, true)) return;
-  timer_.after(kAskEvery, [this] {
-    asking_ = false;
-    ask();
-  });
+  if (!std::exchange(asking_, true)) ask_in(kAskEvery);
+}
+
+void Promotions::ask_in(std::chrono::milliseconds wait) {
+  timer_.after(wait, [this] { ask(); });
 }
 
 }  // namespace tributary::broker

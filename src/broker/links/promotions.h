@@ -35,6 +35,7 @@ class Promotions {
   void take(const wire::DescribeConfigsResponse* answer);
   void finish();
   void ask_again();
+  void ask_in(std::chrono::milliseconds wait);
 
   LinkService& service_;
   Node& node_ = service_.node;
