@@ -165,6 +165,12 @@ class LeftoverReader {
     for (const auto& [key, last] : log.last()) {
       const auto unrestored = first_unrestored(key);
       if (!unrestored || (*unrestored >= last.next && last.omitted.forks.empty())) continue;
+      if (!last.omitted.forks.empty() && last.omitted.forks.front().number > 1)
+        lost_.session().report.note(fmt::format(
+            "{} partition {} has lost records {} times, and {} remembers only the last {}; what it has from "
+            "before those is not listed",
+            key.topic, key.partition, last.omitted.forks.back().number, target.place().name,
+            last.omitted.forks.size()));
       GatheredStream stream{last, *unrestored, {lost_, {key.topic, key.partition}}};
       // The positions ascend only up to the first fork.
       const Offset first = std::min(*unrestored, stream.abandoned_after(nullptr));
