@@ -5,16 +5,18 @@
 
 namespace tributary::reports {
 
-// Brokers and controllers answer. An entry has one of the three groups of fields.
+// Brokers and controllers answer. An entry has one of the four groups of fields.
 inline constexpr std::string_view kHealth = "tributary.health";
 struct HealthEntry {
   std::string version = {};
   int64_t metadata_offset = -1;            // of the last record that the node has applied
   std::optional<size_t> quorum_size = {};  // the number of voters that the cluster should have
   std::string kind = {}, severity = {}, subject = {}, text = {};  // of a problem
+  std::optional<int64_t> clock_ms = {};                           // the node's wall clock when it answered
 
   void fields(auto& f) {
     if (f.has(!version.empty())) f("metadata_offset", metadata_offset, "version", version);
+    if (f.has(clock_ms.has_value())) f("clock_ms", clock_ms);
     if (f.has(quorum_size.has_value())) f("quorum_size", quorum_size);
     if (f.has(!kind.empty())) f("kind", kind, "severity", severity, "subject", subject, "text", text);
   }

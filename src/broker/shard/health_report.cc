@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "tributary/base/clock.h"
 #include "tributary/config/resolve.h"
 
 namespace tributary::broker {
@@ -59,6 +60,7 @@ void add_report(std::string_view key, const reports::Parts& parts, NodeId self, 
 reports::Parts health_report(const HealthProblems& problems, const config::Values& values,
                              Offset metadata_offset) {
   std::vector entries = {to_text(reports::HealthEntry{TRIBUTARY_VERSION, metadata_offset})};
+  entries.push_back(to_text(reports::HealthEntry{.clock_ms = SystemClock().wall_ms()}));
   if (config::is_cluster_controller(values))
     entries.push_back(to_text(reports::HealthEntry{.quorum_size = config::quorum_size(values)}));
   for (const auto& [key, group] : by_kind_and_severity(problems)) {

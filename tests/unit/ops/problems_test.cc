@@ -41,6 +41,15 @@ TEST(Problems, SoundCluster_HasNoneAndLetsAnyBrokerStop) {
   for (int32_t id = 1; id <= 3; ++id) EXPECT_TRUE(check_stop(survey, id).reasons.empty());
 }
 
+TEST(Problems, ClocksThatDiffer_AreAWarningUnlessTheRoundTripExplainsIt) {
+  Survey survey = sound_cluster();
+  survey.reports[1].clock_offset = {5'000, 5'010};
+  survey.reports[2].clock_offset = {5'110, 9'000};
+  EXPECT_TRUE(find_problems(survey).empty());
+  survey.reports[2].clock_offset->least_ms += 1;
+  EXPECT_EQ(kinds_of(survey, Severity::kWarning), Kinds{"clock_skew"});
+}
+
 TEST(Problems, VoterThatDoesNotWork_KeepsTheOthersFromStopping) {
   using enum Voter::State;
   for (const Voter::State state : {kBehind, kSilent, kNewDisk, kNoRole}) {

@@ -10,6 +10,7 @@
 #include "archive/recovered_links.h"
 #include "archive/recovery_orders.h"
 #include "archive/restore.h"
+#include "cluster/node_report.h"
 #include "tributary/base/time_text.h"
 #include "tributary/link/hold.h"
 #include "tributary/link/mirror_topic.h"
@@ -137,7 +138,6 @@ Result<RecoveryStage> stage_of(Session& session, const RecoverOptions& options, 
 // Sets the times of `source`. A transaction's records and its commit marker get their times from different
 // brokers, and the marker can follow within the same millisecond.
 Status find_time_of_loss(Session& session, const LostTopics& topics, ArchiveSource& source) {
-  constexpr int64_t kClockToleranceMs = 100;
   TRIBUTARY_ASSIGN(const auto state, ask_archive(session, reports::kLastState, {source.cluster}));
   TRIBUTARY_ASSIGN(
       const auto offsets,

@@ -1,5 +1,6 @@
 #include "cluster/node_report.h"
 
+#include "tributary/base/clock.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/ops/configs.h"
@@ -15,6 +16,7 @@ constexpr std::chrono::seconds kNodeTimeout{2};
 void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
   const auto entry = reports::understood<reports::HealthEntry>(text);
   if (entry.quorum_size) report.quorum_size = entry.quorum_size;
+  if (entry.clock_ms >= 0) report.clock_ms = entry.clock_ms;
   report.metadata_offset = std::max(report.metadata_offset, entry.metadata_offset);
   const Severity severity = entry.severity == "warning" ? Severity::kWarning : Severity::kUnhealthy;
   if (!entry.kind.empty()) report.problems.push_back({node, entry.kind, severity, entry.text, entry.subject});
@@ -53,10 +55,14 @@ Result<NodeCheck> to_check(int32_t node,
 
 Result<NodeReport> ask_broker_report(Cluster& cluster, int32_t broker) {
   const std::string name = std::to_string(broker);
+  const TimestampMs asked_ms = SystemClock().wall_ms();
   TRIBUTARY_ASSIGN(const auto answer,
                    cluster.ask<wire::DescribeConfigsResponse>(broker, report_request(name)));
   TRIBUTARY_TRY(check_allowed(*answer));
-  return to_node_report(broker, *answer);
+  NodeReport report = to_node_report(broker, *answer);
+  if (report.clock_ms)
+    report.clock_offset = {*report.clock_ms - SystemClock().wall_ms(), *report.clock_ms - asked_ms};
+  return report;
 }
 
 Result<NodeReport> ask_node_report(Cluster& cluster, int32_t node, const Address& address) {

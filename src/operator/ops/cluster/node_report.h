@@ -20,6 +20,14 @@ struct NetworkCut {
   bool separates(int32_t a, int32_t b) const { return std::minmax(from, to) == std::minmax(a, b); }
 };
 
+// A recovery compares timestamps of different brokers, and allows for this difference between their clocks.
+inline constexpr int64_t kClockToleranceMs = 100;
+
+// How far a node's clock is ahead of the tool's. The request's round trip makes that a range.
+struct ClockOffset {
+  int64_t least_ms = 0, most_ms = 0;
+};
+
 // What a broker or a controller says about itself. Those of Apache Kafka, and earlier versions of Tributary,
 // tell their settings, but no problems.
 struct NodeReport {
@@ -29,6 +37,8 @@ struct NodeReport {
   std::optional<size_t> quorum_size;  // how many voters the cluster should have
   int64_t metadata_offset = -1;       // of the last record that it has applied
   std::vector<Problem> problems;
+  std::optional<TimestampMs> clock_ms;
+  std::optional<ClockOffset> clock_offset;  // set by ask_broker_report()
 };
 
 struct NodeCheck {

@@ -45,6 +45,23 @@ void add_shared_voter_addresses(const Survey& survey, Problems& problems) {
   }
 }
 
+void add_clock_skew(const Survey& survey, Problems& problems) {
+  std::map<int32_t, ClockOffset> clocks;
+  for (const auto& [node, report] : survey.reports)
+    if (report.clock_offset) clocks.emplace(node, *report.clock_offset);
+  if (clocks.empty()) return;
+  const auto ahead = std::ranges::max_element(clocks, {}, [](auto& one) { return one.second.least_ms; });
+  const auto behind = std::ranges::min_element(clocks, {}, [](auto& one) { return one.second.most_ms; });
+  if (ahead->second.least_ms <= behind->second.most_ms + kClockToleranceMs) return;
+  problems.push_back(
+      {kWholeCluster, "clock_skew", Severity::kWarning,
+       fmt::format(
+           "the clock of broker {} is at least {} ms ahead of that of broker {}. With more than {} ms, "
+           "a transactional job can skip input after a recovery from the archive. Synchronize the "
+           "clocks, for example with NTP",
+           ahead->first, ahead->second.least_ms - behind->second.most_ms, behind->first, kClockToleranceMs)});
+}
+
 // The cluster goes on with fewer voters than it should have, as long as one of them may fail.
 void add_missing_voters(const Survey& survey, Problems& problems) {
   constexpr size_t kFewestWithReserve = 3;
@@ -226,6 +243,7 @@ std::vector<Problem> find_problems(const Survey& survey) {
   add_missing_voters(survey, problems);
   add_broker_problems(survey, problems);
   add_missing_brokers(survey, problems);
+  add_clock_skew(survey, problems);
   const auto urgency = [](const Problem& one) {
     return one.kind == kPeerConnection ? 0 : one.is_unhealthy() ? 1 : 2;
   };

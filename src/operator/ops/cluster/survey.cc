@@ -88,6 +88,7 @@ Status add_coordinator(Cluster& cluster, int32_t broker, Survey& survey) {
 
 Status add_check(int32_t node, Result<NodeCheck> told, Survey& survey) {
   TRIBUTARY_ASSIGN(NodeCheck check, std::move(told));
+  check.report.clock_offset = survey.reports[node].clock_offset;  // a check takes too long to measure it
   survey.reports[node] = std::move(check.report);
   survey.cuts = std::move(check.cuts);
   return {};

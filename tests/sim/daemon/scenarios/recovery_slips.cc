@@ -435,7 +435,9 @@ void torn_transaction_under_different_clocks(Site& site) {
   eu.place("orders", {coordinator % 3 + 1, (coordinator + 1) % 3 + 1, coordinator});
   platform.wait_until_archived("eu");
   deny("PUT", "/orders/");
-  site[coordinator].machine.wall_offset -= 90 * kMillisecond;
+  site[coordinator].machine.wall_offset -= kSecond;
+  EXPECT(has(eu.attempt("cluster health").output, "the clock of broker"));
+  site[coordinator].machine.wall_offset += kSecond - 90 * kMillisecond;
   job.send("orders", 2).send_offset("job", "bids", 100).commit();
   os::sleep(3 * kSecond);
   platform.start_empty("eu");
