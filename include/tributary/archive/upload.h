@@ -29,9 +29,7 @@ struct TakeOverTask {
   TermMarks marks;
   LogEnd log_end;
   Offset first_log_end = 0;  // later objects of the leader's own epoch are of another log
-  // The cleaner may have removed tombstones below this offset, if they were written before this time.
-  Offset cleaned_below = 0;
-  TimestampMs cleaned_before = 0;
+  Offset cleaned_below = 0;  // the cleaner has removed tombstones there while the topic was not archived
 };
 // Returns the objects that begin at `marks.first_expected` or later, and all marks. Fails with kCorruption if
 // the store has later records than the log, with epochs that this leader cannot supersede.

@@ -396,6 +396,10 @@ class Log {
   void set_first_dirty_offset(Offset offset);
   const RemovedTombstones& removed_tombstones() const;
   void note_removed_tombstones(Offset below);  // by the cleaner of the log that this one copies
+  // Below this offset, a cleaner has removed tombstones or markers while the topic was not archived. Unlike
+  // removed_tombstones(), this is stored, so a restart does not raise it.
+  Offset unarchived_removals_below() const;
+  Status note_unarchived_removals(Offset below);  // by the cleaner of the log that this one copies
   // Of a copy: it has all that its source had at this time. This is not stored, and a truncation resets it.
   std::optional<TimestampMs> complete_at() const;
   void set_complete_at(std::optional<TimestampMs> time);

@@ -77,6 +77,12 @@ void ShardArchive::reconfigure(const control::Image& image) {
   shard_.for_each_partition([this](replica::Partition& partition) { update_upload(partition); });
 }
 
+// The partitions of a starting broker have no role until it has registered, but the cleaner and retention
+// already run.
+void ShardArchive::on_added(replica::Partition& partition) {
+  if (service_.archiver) update_upload(partition);
+}
+
 // A leader that stays begins a new term as well: its log may have been truncated for the new epoch.
 void ShardArchive::on_role(replica::Partition& partition) {
   if (!service_.archiver) return;
@@ -163,6 +169,8 @@ void ShardArchive::update_upload(replica::Partition& partition) {
         "it "
         "again, see \"A compacted topic that was left out\" in docs/guides/archive.md",
         topic, partition.name().partition);
+  // A pass that began before the topic was archived would remove tombstones behind the uploads.
+  if (is_archived && partition.tombstones_kept_from() == INT64_MAX) partition.log().cancel_cleaning();
   if (!partition.is_leader() || !is_archived) {
     end_upload(partition);
     partition.keep_tombstones_for_archive(is_archived ? std::optional<Offset>(0) : std::nullopt);

@@ -36,6 +36,7 @@ class ShardArchive final : public ShardPart {
   ArchiveService& service() const { return service_; }
 
   void on_image(const control::ImagePtr& before, const control::ImagePtr& now) override;
+  void on_added(replica::Partition& partition) override;
   void on_role(replica::Partition& partition) override;
   void on_config(replica::Partition& partition) override;
   void on_removing(replica::Partition& partition) override;

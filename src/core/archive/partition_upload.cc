@@ -144,15 +144,10 @@ LastTask PartitionUpload::last_task() {
 
 TakeOverTask PartitionUpload::take_over_task() const {
   const storage::Log& log = host_.log();
-  TakeOverTask task{
-      term_marks(), {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)}, first_log_end_};
-  // A log does not know what its cleaner has removed before the last restart, but no young tombstone.
-  const storage::RemovedTombstones& removed = log.removed_tombstones();
-  if (log.config().compact_policy && log.first_dirty_offset() > log.start_offset())
-    task.cleaned_below = std::min(removed.below, log.first_dirty_offset());
-  task.cleaned_before =
-      removed.times > 0 ? INT64_MAX : host_.now().wall_ms - log.config().delete_retention_ms;
-  return task;
+  return {term_marks(),
+          {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)},
+          first_log_end_,
+          std::min(log.unarchived_removals_below(), log.end_offset())};
 }
 
 TermMarks PartitionUpload::term_marks() const {

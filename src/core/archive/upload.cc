@@ -84,8 +84,7 @@ Status mark_if_compacted(ObjectStore& store, const PartitionAddress& address, co
                          const SegmentListing& stored) {
   if (task.cleaned_below == 0) return {};
   const Timeline timeline = Timeline::of_log(stored, task.marks.epochs);
-  if (timeline.empty() || timeline.end() >= task.cleaned_below || stored.compacted.contains(timeline.end()) ||
-      timeline.pieces().back().object.latest >= task.cleaned_before)
+  if (timeline.empty() || timeline.end() >= task.cleaned_below || stored.compacted.contains(timeline.end()))
     return {};
   return mark_compacted(store, address, timeline.end(), false);
 }

@@ -93,13 +93,16 @@ FetchAction FollowerState::diverged(const wire::FetchResponse::EpochEndOffset& l
 // If this replica leads later, it has to tell its own followers what the present leader has removed.
 Status FollowerState::append(const wire::FetchResponse::PartitionData& answer) {
   const bool is_behind = log_.end_offset() < answer.high_watermark;
+  const auto note = TombstoneNote::find(answer);
   Status stored;
   if (answer.records && !answer.records->empty()) {
-    stored = log_.append_as_follower(*answer.records, leader_epoch_);
+    // Records that this replica already has are not affected by the leader's cleaner.
+    if (note && note->unarchived_removals_below > log_.end_offset())
+      stored = log_.note_unarchived_removals(note->unarchived_removals_below);
+    if (stored) stored = log_.append_as_follower(*answer.records, leader_epoch_);
     if (stored) stored = log_.write_staged();
     if (!stored) truncated();  // an empty log may start at a lower offset now
   }
-  const auto note = TombstoneNote::find(answer);
   if (note) tombstones_kept_from_ = note->kept_from;
   deleted_until_ = std::max(deleted_until_, replica::deleted_until(answer));
   if (is_behind) log_.note_removed_tombstones(note ? note->removed.below : log_.end_offset());

@@ -106,7 +106,8 @@ std::optional<TombstoneNote> Partition::on_fetch_of_copy(Offset offset) {
   if (offset < log_->first_dirty_offset())
     keeps_tombstones_until_ms_ = environment_.now_ms() + kWaitForCopyMs;
   if (offset >= high_watermark_ && !archive_needs_from_) return std::nullopt;
-  return TombstoneNote{log_->removed_tombstones(), archive_needs_from_.value_or(0)};
+  return TombstoneNote{log_->removed_tombstones(), archive_needs_from_.value_or(0),
+                       log_->unarchived_removals_below()};
 }
 
 Status Partition::flush() {

@@ -244,8 +244,11 @@ TEST(TombstoneNoteTest, AnyBytes_AreANoteOrNone) {
     wire::FetchResponse::PartitionData answer;
     answer.unknown_tags.add(wire::kTombstonesTag, bytes);
     const auto note = TombstoneNote::find(answer);
-    ASSERT_EQ(note.has_value(), size >= sizeof(TombstoneNote::Encoded));
-    if (note) EXPECT_TRUE(std::ranges::equal(note->encode(), ByteView(bytes).first(24)));
+    ASSERT_EQ(note.has_value(), size >= TombstoneNote::kShortest);
+    if (!note) continue;
+    bytes.resize(size < sizeof(TombstoneNote::Encoded) ? TombstoneNote::kShortest : size);
+    bytes.resize(sizeof(TombstoneNote::Encoded));
+    EXPECT_TRUE(std::ranges::equal(note->encode(), bytes));
   }
 }
 

@@ -22,6 +22,7 @@ inline constexpr std::string_view kSwapSuffix = ".swap";
 
 inline constexpr std::string_view kEpochsFile = "leader-epoch-checkpoint";
 inline constexpr std::string_view kDeletedFile = "deleted-records-checkpoint";
+inline constexpr std::string_view kUnarchivedRemovalsFile = "unarchived-tombstones-checkpoint";
 inline constexpr std::string_view kPartitionMetadataFile = "partition.metadata";
 
 std::string join_path(std::string_view directory, std::string_view name);

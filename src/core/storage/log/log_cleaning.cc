@@ -164,6 +164,9 @@ Result<SegmentRemoval> Log::Impl::swap_cleaned(Cleaning& pass) {
     return fail(Errc::kBusy, fmt::format("{} lost the segments that were to be replaced", *directory));
   }
   for (const GroupedSegment& source : sources) TRIBUTARY_TRY(source.segment->open_all());
+  const Offset removed_below = pass.state().filter->take_removed_below();
+  if (pass.state().plan.options.tombstones_kept_from == INT64_MAX)
+    TRIBUTARY_TRY(note_unarchived_removals(removed_below));
   for (const GroupedSegment& source : sources) source.segment->retire();
   Swap swap(fs, *directory);
   const std::vector<Offset> made = copier.output().bases();
@@ -184,8 +187,8 @@ Result<SegmentRemoval> Log::Impl::swap_cleaned(Cleaning& pass) {
       std::erase(snapshots, source.segment->base);
   }
   note_directory_change();
-  if (const Offset below = pass.state().filter->take_removed_below(); below > 0) {
-    note_removed_tombstones(below);
+  if (removed_below > 0) {
+    note_removed_tombstones(removed_below);
     ++removed_tombstones.times;
   }
   pass.state().group_swapped();

@@ -1,4 +1,5 @@
-// Remembers how far a client has deleted the log, in a file of one number beside its segments.
+// Remembers how far a client has deleted the log, and how far the cleaner has removed tombstones without
+// waiting for the archive. Each offset has a small file beside the segments.
 #include <fmt/format.h>
 
 #include "fs/checkpoint_text.h"
@@ -7,25 +8,48 @@
 #include "tributary/base/parse_number.h"
 
 namespace tributary::storage {
+namespace {
+
+// Returns 0 if there is no file. A power failure can leave the file empty; then the result is `if_damaged`.
+Result<Offset> read_stored_offset(FileSystem& fs, const std::string& path, Offset if_damaged) {
+  const auto text = read_file(fs, path);
+  if (!text) return text.error().code == Errc::kNotFound ? Result<Offset>(0) : tl::unexpected(text.error());
+  const auto lines = parse_checkpoint(*text);
+  if (!lines || lines->size() != 1) return if_damaged;
+  return std::max<Offset>(parse_number<Offset>(lines->front()).value_or(if_damaged), 0);
+}
+
+}  // namespace
 
 // The file is synced together with the next records.
-Status Log::Impl::set_deleted_until(Offset until) {
-  if (until == deleted_until) return {};
-  const std::string path = join_path(*directory, kDeletedFile);
-  TRIBUTARY_TRY(write_whole(fs, path + ".tmp", as_bytes(checkpoint_head(1) + fmt::format("{}\n", until))));
+Status Log::Impl::store_offset(std::string_view file, Offset offset) {
+  const std::string path = join_path(*directory, file);
+  TRIBUTARY_TRY(write_whole(fs, path + ".tmp", as_bytes(checkpoint_head(1) + fmt::format("{}\n", offset))));
   TRIBUTARY_TRY(fs.rename(path + ".tmp", path));
-  deleted_until = until;
-  note_small_file(kDeletedFile);
+  note_small_file(file);
   return {};
 }
 
-// A power failure can leave the file empty. Then the other replicas, if any, still know the offset.
-Status Log::Impl::read_deleted_until() {
-  const auto text = read_file(fs, join_path(*directory, kDeletedFile));
-  if (!text) return text.error().code == Errc::kNotFound ? Status{} : tl::unexpected(text.error());
-  const auto lines = parse_checkpoint(*text);
-  if (lines && lines->size() == 1)
-    deleted_until = std::max<Offset>(parse_number<Offset>(lines->front()).value_or(0), 0);
+Status Log::Impl::set_deleted_until(Offset until) {
+  if (until == deleted_until) return {};
+  TRIBUTARY_TRY(store_offset(kDeletedFile, until));
+  deleted_until = until;
+  return {};
+}
+
+Status Log::Impl::note_unarchived_removals(Offset below) {
+  if (below <= unarchived_removals_below) return {};
+  TRIBUTARY_TRY(store_offset(kUnarchivedRemovalsFile, below));
+  unarchived_removals_below = below;
+  return {};
+}
+
+// If a file is damaged, the other replicas still know how far the log was deleted. The cleaner has removed no
+// tombstone above its checkpoint.
+Status Log::Impl::read_deletions(Offset cleaned_below) {
+  TRIBUTARY_ASSIGN(deleted_until, read_stored_offset(fs, join_path(*directory, kDeletedFile), 0));
+  TRIBUTARY_ASSIGN(unarchived_removals_below,
+                   read_stored_offset(fs, join_path(*directory, kUnarchivedRemovalsFile), cleaned_below));
   return {};
 }
 

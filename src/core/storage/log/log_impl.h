@@ -128,7 +128,9 @@ struct Log::Impl {
 
   // log_deletions.cc
   Status set_deleted_until(Offset until);
-  Status read_deleted_until();
+  Status note_unarchived_removals(Offset below);
+  Status store_offset(std::string_view file, Offset offset);
+  Status read_deletions(Offset cleaned_below);
   void forget_deletions_above_start();
 
   // log_sync.cc
@@ -190,6 +192,7 @@ struct Log::Impl {
 
   Offset first_dirty = 0;
   RemovedTombstones removed_tombstones;
+  Offset unarchived_removals_below = 0;
   std::optional<TimestampMs> complete_at;
   LeaderEpoch emptied_in = kNoLeaderEpoch;
   Offset checkpointed_recovery = 0;

@@ -21,7 +21,7 @@ LogLoader::LogLoader(LogOptions options)
 Result<std::unique_ptr<Log::Impl>> LogLoader::load() {
   TRIBUTARY_TRY(read_directory());
   TRIBUTARY_TRY(read_metadata());
-  if (had_files_) TRIBUTARY_TRY(log_->read_deleted_until());
+  if (had_files_) TRIBUTARY_TRY(log_->read_deletions(options_.first_dirty_offset.value_or(0)));
   if (is_new_) {
     // If the directory has lost its segments, the log must not assign offsets again that were synced before.
     const Offset lost_below = had_files_ ? options_.recovery_point : 0;

@@ -277,7 +277,7 @@ Status Log::Impl::start_anew_at(Offset offset, const std::string& keep_in) {
   start_offset = end_offset = recovery_point = first_dirty = offset;
   unsynced.clear();
   directory_pending.reset();
-  note_small_file(kPartitionMetadataFile);  // the only file that stays
+  note_small_file(kPartitionMetadataFile);  // this file stays, and may not be synced yet
   TRIBUTARY_TRY(active->log->sync());
   TRIBUTARY_TRY(fs.sync_directory(*directory));
   TRIBUTARY_TRY(fs.sync_directory(parent_path(*directory)));  // a new replica often starts like this

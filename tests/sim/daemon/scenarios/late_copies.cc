@@ -245,6 +245,40 @@ void store_is_down(Site& site) {
   expect_no_tombstone(site);
 }
 
+// The cleaner begins its first pass before the restarted broker has registered.
+void restart_while_store_is_down(Site& site) {
+  prepare(site);
+  use_bucket(site, "table");
+  site.start_alone();
+  create(site);
+  outrun(site, 1, is_archived, [] { overload(); });
+  site.stop({1});
+  admit_all();
+  site.start_alone();
+  wait_for_all_uploads(site);
+  site.tool("archive verify table");
+  expect_restored_table(site);
+}
+
+// Node 3 gets the log when the tombstone is gone, and its own cleaner has never removed one.
+void left_out_and_moved(Site& site) {
+  prepare(site);
+  use_bucket(site, "table");
+  site.form();
+  create(site);
+  site.place("table", {1, 2});
+  outrun(site, 1, is_archived,
+         [&] { site.tool("config set --broker-defaults tributary.archive.topics=other"); });
+  site.tool("topic alter-config table --set min.cleanable.dirty.ratio=1");
+  site.place("table", {3, 1});
+  site.place("table", {3});
+  site.stop({3});
+  site.start({3});
+  site.tool("config set --broker-defaults tributary.archive.topics=table");
+  wait_for_all_uploads(site);
+  says(site.attempt("archive verify table"), 1, {"a restore can bring back deleted keys"});
+}
+
 // The leader warns, and the way out of docs/guides/archive.md works.
 void left_out_of_the_archive(Site& site) {
   prepare(site);
@@ -267,6 +301,7 @@ const Subject kSubject("late-copies",
                        {SCENARIO(stopped_replica), SCENARIO(hanging_replica), SCENARIO(offsets_of_groups),
                         SCENARIO(mirror), SCENARIO(archived_mirror), SCENARIO(hourly_files_of_a_mirror),
                         SCENARIO(failback), SCENARIO(defaults_of_the_source), SCENARIO(store_is_down),
+                        SCENARIO(restart_while_store_is_down), SCENARIO(left_out_and_moved),
                         SCENARIO(left_out_of_the_archive)});
 
 }  // namespace
