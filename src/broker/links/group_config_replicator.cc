@@ -41,10 +41,9 @@ void GroupConfigReplicator::rest() {
   timer_.after(std::chrono::milliseconds(link_->group_sync_ms), [this] { begin(); });
 }
 
-// The brokers take turns, so that one that is down delays only one round.
 void GroupConfigReplicator::begin() {
   if (!source_ || source_->brokers.empty()) return rest();
-  const auto turn = static_cast<ptrdiff_t>(rounds_++ % source_->brokers.size());
+  const auto turn = static_cast<ptrdiff_t>(failures_ % source_->brokers.size());
   const link::SourceBroker& broker = std::next(source_->brokers.begin(), turn)->second;
   broker_ = {"", broker.host, broker.port};
   channel_->call<wire::ListConfigResourcesResponse>(
@@ -56,6 +55,7 @@ void GroupConfigReplicator::begin() {
 // The link reports a source that does not answer. The source does not list a group whose last config is
 // deleted, so those that have configs here are asked for too.
 void GroupConfigReplicator::take(const wire::ListConfigResourcesResponse* answer) {
+  failures_ += answer == nullptr;
   if (answer == nullptr) return rest();
   notes_.clear();
   groups_.clear();

@@ -47,7 +47,7 @@ class GroupConfigReplicator {
   net::Timer timer_;
 
   // The current round.
-  size_t rounds_ = 0;
+  size_t failures_ = 0;  // after each, another broker is asked
   Endpoint broker_;
   std::vector<std::string> groups_, asked_;
   wire::ListConfigResourcesRequest list_request_;

@@ -30,16 +30,33 @@ GroupOffsetReplicator::GroupOffsetReplicator(LinkService& service, const net::Pe
       link_(std::move(link)),
       patterns_(*NamePatterns::compile(link_->groups, link_->exclude_groups)),
       commits_(service.groups, link_->name, offsets_, [this](std::string fault) { note(std::move(fault)); }),
-      channel_(source.channel(fmt::format("link-{}-groups", link_->name))),
+      peers_(source),
       timer_(service.node.control) {
-  channel_->on_greeting(
-      [this](const net::PeerChannel::Served& served) { takes_many_ = fetches_many(served); });
   if (!link_->groups.empty()) rest();
 }
 
 GroupOffsetReplicator::~GroupOffsetReplicator() {
   while_alive_ = {};
-  channel_->close();
+  for (auto& [address, open] : connections_) open.channel->close();
+}
+
+GroupOffsetReplicator::Connection& GroupOffsetReplicator::connection() {
+  Connection& one = connections_[{brokers_.back().host, brokers_.back().port}];
+  if (one.channel) return one;
+  one.channel = peers_.channel(fmt::format("link-{}-groups", link_->name));
+  one.channel->on_greeting(
+      [&one](const net::PeerChannel::Served& served) { one.takes_many = fetches_many(served); });
+  return one;
+}
+
+void GroupOffsetReplicator::close_unused() {
+  std::erase_if(connections_, [this](const auto& one) {
+    const bool is_used = std::ranges::any_of(brokers_, [&](const Endpoint& broker) {
+      return broker.host == one.first.first && broker.port == one.first.second;
+    });
+    if (!is_used) one.second.channel->close();
+    return !is_used;
+  });
 }
 
 void GroupOffsetReplicator::follow(link::CatalogPtr source, const link::Plan& plan) {
@@ -77,19 +94,20 @@ void GroupOffsetReplicator::begin() {
   if (source_ && !offsets_.empty()) {
     for (const auto& [id, broker] : source_->brokers) brokers_.push_back({"", broker.host, broker.port});
   }
+  close_unused();
   next_broker();
 }
 
 void GroupOffsetReplicator::next_broker() {
   if (brokers_.empty()) return end();
-  channel_->call<wire::ListGroupsResponse>(
+  connection().channel->call<wire::ListGroupsResponse>(
       brokers_.back(), list_request_, kGroupRequestTimeoutMs,
       while_alive_([this](const wire::ListGroupsResponse* answer) { take(answer); }));
 }
 
 void GroupOffsetReplicator::take(const wire::ListGroupsResponse* answer) {
   if (answer == nullptr) {
-    note(channel_->fault());
+    note(connection().channel->fault());
   } else if (answer->error_code != ErrorCode::kNone) {
     note(fmt::format("the source answers ListGroups with {}", wire::error_name(answer->error_code)));
   } else {
@@ -108,17 +126,17 @@ void GroupOffsetReplicator::next_groups() {
     brokers_.pop_back();
     return next_broker();
   }
-  const size_t count = takes_many_ ? std::min(left.size(), kGroupsAtOnce) : 1;
+  const size_t count = connection().takes_many ? std::min(left.size(), kGroupsAtOnce) : 1;
   asked_.assign(left.end() - static_cast<ptrdiff_t>(count), left.end());
   left.resize(left.size() - count);
   if (is_share) {
     starts_request_ = link::ask_starts(asked_);
-    return channel_->call<wire::DescribeShareGroupOffsetsResponse>(
+    return connection().channel->call<wire::DescribeShareGroupOffsetsResponse>(
         brokers_.back(), starts_request_, kGroupRequestTimeoutMs,
         while_alive_([this](const wire::DescribeShareGroupOffsetsResponse* answer) { take(answer); }));
   }
   fetch_request_ = link::ask_committed(asked_);
-  channel_->call<wire::OffsetFetchResponse>(
+  connection().channel->call<wire::OffsetFetchResponse>(
       brokers_.back(), fetch_request_, kGroupRequestTimeoutMs,
       while_alive_([this](const wire::OffsetFetchResponse* answer) { take(answer); }), kFetchesAll);
 }
@@ -132,7 +150,7 @@ void GroupOffsetReplicator::take(const wire::DescribeShareGroupOffsetsResponse* 
 }
 
 void GroupOffsetReplicator::give_up_broker() {
-  note(channel_->fault());
+  note(connection().channel->fault());
   groups_.clear();
   share_groups_.clear();
   next_groups();

@@ -27,6 +27,14 @@ class GroupOffsetReplicator {
   const link::GroupOffsets& offsets() const { return offsets_; }
 
  private:
+  // Each source broker has a connection of its own, because a new one costs a TLS handshake and a login.
+  struct Connection {
+    std::shared_ptr<net::PeerChannel> channel;
+    bool takes_many = false;  // the broker accepts several groups in one request
+  };
+
+  Connection& connection();  // to the broker that is being asked
+  void close_unused();
   void rest();
   void begin();
   void next_broker();
@@ -55,7 +63,8 @@ class GroupOffsetReplicator {
   // Source partitions that are being promoted, and whether their offsets were copied a last time.
   std::map<SourcePartition, bool> promoting_;
   std::chrono::steady_clock::time_point refresh_due_ = {};
-  std::shared_ptr<net::PeerChannel> channel_;
+  const net::Peers peers_;
+  std::map<std::pair<std::string, int32_t>, Connection> connections_;  // by host and port
   net::Timer timer_;
 
   // The current round.
@@ -64,7 +73,6 @@ class GroupOffsetReplicator {
   std::vector<Endpoint> brokers_;                   // the last one is being asked
   std::vector<std::string> groups_, share_groups_;  // of that broker, still to be asked for
   std::vector<std::string> asked_;                  // those being asked for
-  bool takes_many_ = false;                         // that broker accepts several groups in one request
   wire::ListGroupsRequest list_request_;
   link::ByName<wire::OffsetFetchRequest> fetch_request_;
   link::StartsRequest starts_request_;

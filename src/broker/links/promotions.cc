@@ -30,12 +30,11 @@ Promotions::Promotions(LinkService& service)
     : service_(service),
       writer_(service, "promotion", [this] { ask_again(); }),
       recovery_writer_(service, std::string(link::kArchiveLink), [this] { ask_again(); }),
-      channel_(service.node.brokers().channel("link-promotion")),
       timer_(service.node.control) {}
 
 Promotions::~Promotions() {
   while_alive_ = {};
-  channel_->close();
+  if (channel_) channel_->close();
 }
 
 void Promotions::follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors) {
@@ -82,6 +81,9 @@ void Promotions::ask_next() {
     leaders_.pop_front();
     if (leader) address = endpoint_on(*leader, node_.inter_broker_listener);
   }
+  std::shared_ptr<net::PeerChannel>& channel = channels_[leader->id];
+  if (!channel) channel = node_.brokers().channel("link-promotion");
+  channel_ = channel;
   request_ = {};
   auto& resource = request_.resources.emplace_back();
   resource.resource_type = static_cast<int8_t>(control::ResourceType::kBroker);
@@ -112,7 +114,9 @@ void Promotions::finish() {
   waits_ = recovery.refused;
   faults_ = recovery.remarks;
   recovery_writer_.carry_out(std::move(recovery));
-  if (!leaders().empty()) ask_again();
+  const auto next = leaders();
+  std::erase_if(channels_, [&next](const auto& one) { return !next.contains(one.first); });
+  if (!next.empty()) ask_again();
 }
 
 void Promotions::ask_again() {

@@ -42,7 +42,9 @@ class Promotions {
   control::ImagePtr image_;
   std::shared_ptr<const link::MirrorTopics> mirrors_;
   LinkCoordinator writer_, recovery_writer_;
-  std::shared_ptr<net::PeerChannel> channel_;
+  // One for each leader, because a new connection costs a TLS handshake and a login.
+  std::map<NodeId, std::shared_ptr<net::PeerChannel>> channels_;
+  std::shared_ptr<net::PeerChannel> channel_;  // to the leader that was asked last
   net::Timer timer_;
   bool any_ = false;            // there are mirrors in such a step, of any link
   bool asking_ = false;         // or waiting to ask

@@ -166,8 +166,7 @@ void SourceWatch::finish(bool answered) {
   const milliseconds refresh(link_->metadata_refresh_ms);
   const bool changed = answered && (!catalog_ || *catalog_ != next_);
   const bool in_vain = !answered || (std::exchange(doubted_, false) && !changed);
-  // Another broker may know more. But a hold is the same on all, and each new connection costs a login.
-  if (answered && in_vain && next_.hold.value_or("").empty()) ++turn_;
+  if (answered && in_vain) ++turn_;  // another broker may know more
   rest_ = in_vain ? std::min(2 * rest_, refresh) : kShortestRest;
   const bool is_held = answered && (!next_.hold.value_or("").empty() || is_refused_);
   look_in(!answered || wants_more_ ? rest_ : is_held ? std::min(refresh, kWhileHeld) : refresh);
