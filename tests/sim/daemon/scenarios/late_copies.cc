@@ -274,6 +274,7 @@ void left_out_and_moved(Site& site) {
   site.place("table", {3});
   site.stop({3});
   site.start({3});
+  site.wait_until_healthy();
   site.tool("config set --broker-defaults tributary.archive.topics=table");
   wait_for_all_uploads(site);
   says(site.attempt("archive verify table"), 1, {"a restore can bring back deleted keys"});
