@@ -117,9 +117,7 @@ class Bucket:
         prefix, delimiter = query.get("prefix", ""), query.get("delimiter", "")
         after = query.get("continuation-token", query.get("start-after", ""))
         items: dict[str, str] = {}
-        for key, content in sorted(self.objects.items()):
-            if not key.startswith(prefix):
-                continue
+        for key, content in sorted([item for item in list(self.objects.items()) if item[0].startswith(prefix)]):
             folder, found, _ = key[len(prefix):].partition(delimiter) if delimiter else ("", "", "")
             name = prefix + folder + found if found else key
             if name > after:
