@@ -25,9 +25,14 @@ struct SeriesKey {
 struct Point {
   enum class Kind : uint8_t { kGauge, kTotal, kIncrease };  // an increase is one since the last push
   Kind kind = Kind::kGauge;
-  double value = 0;  // finite
+  double value = 0;          // finite
+  bool is_added_up = false;  // a total that the broker has made of increases
 };
 using Series = std::map<SeriesKey, Point>;
+
+// Removes series until there are at most `most`, and returns how many it has removed. Those of single
+// partitions go first, and those of the whole client last.
+size_t keep_coarsest(Series& series, size_t most);
 
 struct Pushed {
   std::string group;  // of a consumer

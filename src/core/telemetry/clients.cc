@@ -21,9 +21,14 @@ void add_up(Series& next, const Series& before) {
   for (auto& [key, point] : next) {
     if (point.kind != Point::Kind::kIncrease) continue;
     point.kind = Point::Kind::kTotal;
+    point.is_added_up = true;
     const auto earlier = before.find(key);
     if (earlier != before.end() && std::isfinite(point.value + earlier->second.value))
       point.value += earlier->second.value;
+  }
+  // Some clients leave a counter out while it does not change.
+  for (const auto& [key, point] : before) {
+    if (point.is_added_up) next.try_emplace(key, point);
   }
 }
 
@@ -73,13 +78,12 @@ void Clients::store(ClientReport report, Pushed pushed) {
   const ReportPtr before = take_report(found->second);
   dropped_.unwanted += pushed.unwanted;
   dropped_.series += pushed.too_many;
-  for (; series_ + pushed.series.size() > limits_.series; ++dropped_.series)
-    pushed.series.erase(std::prev(pushed.series.end()));
-  if (pushed.series.empty()) return;
   static const Series kNone;
   add_up(pushed.series, before ? before->series : kNone);
+  dropped_.series += keep_coarsest(pushed.series, std::min(kMostSeriesOfClient, limits_.series - series_));
+  if (pushed.series.empty()) return;
   series_ += pushed.series.size();
-  report.group = std::move(pushed.group);
+  report.group = pushed.group.empty() && before ? before->group : std::move(pushed.group);
   report.series = std::move(pushed.series);
   found->second.report = std::make_shared<const ClientReport>(std::move(report));
 }

@@ -41,6 +41,7 @@ class OtlpReader {
       });
     });
     if (is_malformed_) return fail(Errc::kCorruption, "they are not MetricsData of OTLP");
+    pushed_.too_many += keep_coarsest(pushed_.series, kMostSeriesOfClient);
     return std::move(pushed_);
   }
 
@@ -108,11 +109,9 @@ class OtlpReader {
     if (const auto integer = last_field(point, kPointInteger, Wire::kFixed64))
       value = static_cast<double>(static_cast<int64_t>(integer->number));
     if (!std::isfinite(value)) return;
-    if (pushed_.series.size() < kMostSeriesOfClient) {
-      pushed_.series.insert_or_assign(key_of(name, point), Point{kind, value});
-    } else {
-      ++pushed_.too_many;
-    }
+    pushed_.series.insert_or_assign(key_of(name, point), Point{kind, value});
+    if (pushed_.series.size() >= 2 * kMostSeriesOfClient)
+      pushed_.too_many += keep_coarsest(pushed_.series, kMostSeriesOfClient);
   }
 
   // Clients send attributes in any order.
@@ -140,6 +139,19 @@ class OtlpReader {
 };
 
 }  // namespace
+
+size_t keep_coarsest(Series& series, size_t most) {
+  const auto detail_of = [](const SeriesKey& key) {
+    return (key.topic.empty() ? 0 : 1) + (key.labels.empty() ? 0 : 1);
+  };
+  const size_t before = series.size();
+  for (int detail = 2; series.size() > most; --detail) {
+    for (auto at = series.end(); at != series.begin() && series.size() > most;) {
+      if (detail_of((--at)->first) == detail) at = series.erase(at);
+    }
+  }
+  return before - series.size();
+}
 
 std::string plain_text(std::string_view text) {
   size_t size = std::min(text.size(), kLongestText);

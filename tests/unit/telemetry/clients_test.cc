@@ -53,6 +53,25 @@ TEST_F(ClientsTest, BadPushes_GetKafkasErrors) {
   EXPECT_EQ(admit({.subscription_id = 7, .metrics = as_bytes("12345")}), ErrorCode::kTelemetryTooLarge);
 }
 
+TEST_F(ClientsTest, ACounterThatAPushLeavesOut_KeepsItsSum) {
+  std::vector<double> sums;
+  for (const size_t series : {1, 0, 1}) {
+    push(0, series);
+    sums.push_back(clients.reports(now_ms).at(0)->series.begin()->second.value);
+    now_ms += 1000;
+  }
+  EXPECT_EQ(sums, (std::vector<double>{1, 1, 2}));
+}
+
+TEST(ClientSeries, AtTheLimit_ThoseOfPartitionsGoFirst) {
+  Series series{{{"z.total"}, {}}, {{"z.total", "orders"}, {}}};
+  for (int i = 0; i < 10; ++i) series[{"a.lag", "orders", "partition=" + std::to_string(i)}] = {};
+  EXPECT_EQ(keep_coarsest(series, 3), 9);
+  EXPECT_TRUE(series.contains({"z.total", "orders"}));
+  EXPECT_EQ(keep_coarsest(series, 1), 2);
+  EXPECT_TRUE(series.contains({"z.total"}));
+}
+
 TEST_F(ClientsTest, Increases_AreAddedUpUntilTheClientFallsSilent) {
   for (int i = 0; i < 3; ++i, now_ms += 1000) push(0, 1);
   EXPECT_EQ(clients.reports(61'999).at(0)->series.begin()->second.value, 3);
