@@ -20,6 +20,7 @@ struct OpenIdOptions {
   std::string redirect_url;
   std::vector<std::string> scopes;
   std::string name_claim, roles_claim;  // see claim_texts()
+  bool needs_roles = true;              // false: they cannot change what a person may do
 };
 
 class OpenIdProvider {

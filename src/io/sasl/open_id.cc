@@ -76,7 +76,8 @@ class DiscoveredProvider final : public OpenIdProvider {
     if (text_member(claims, "nonce") != attempt.nonce)
       return fail(Errc::kDenied, "the ID token belongs to another login: its nonce differs");
     // Some providers keep their ID tokens short.
-    if (claim_texts(claims, options_.name_claim).empty() || claim_texts(claims, options_.roles_claim).empty())
+    if (claim_texts(claims, options_.name_claim).empty() ||
+        (options_.needs_roles && claim_texts(claims, options_.roles_claim).empty()))
       TRIBUTARY_TRY(add_user_info(found, text_member(tokens, "access_token"), claims, cancelled));
     return person_of(claims);
   }
@@ -134,14 +135,19 @@ class DiscoveredProvider final : public OpenIdProvider {
   }
 
   // People seldom log in, and only the provider can get a login this far. So the keys are not kept.
-  Result<nlohmann::json> trusted_claims(const Discovery& found, const std::string& id_token,
-                                        const std::atomic<bool>& cancelled) const {
-    if (id_token.empty()) return fail(Errc::kDenied, found.token.name() + " answers without an ID token");
-    TRIBUTARY_ASSIGN(const Jwt token, parse_jwt(id_token));
+  static Result<nlohmann::json> signed_claims(const Discovery& found, std::string_view text,
+                                              const std::atomic<bool>& cancelled) {
+    TRIBUTARY_ASSIGN(const Jwt token, parse_jwt(text));
     TRIBUTARY_ASSIGN(const KeySet keys, found.keys.get(cancelled).and_then(parse_key_set));
     if (const Status verified = verify_signature(token, keys); !verified)
       return fail(Errc::kDenied, verified.error().message);
-    TRIBUTARY_ASSIGN(nlohmann::json claims, token.claims());
+    return token.claims();
+  }
+
+  Result<nlohmann::json> trusted_claims(const Discovery& found, const std::string& id_token,
+                                        const std::atomic<bool>& cancelled) const {
+    if (id_token.empty()) return fail(Errc::kDenied, found.token.name() + " answers without an ID token");
+    TRIBUTARY_ASSIGN(nlohmann::json claims, signed_claims(found, id_token, cancelled));
     TRIBUTARY_TRY(check_claims(claims, {"sub", kIdTokenSkewMs, true, options_.issuer, {options_.client_id}},
                                clock_.wall_ms()));
     if (claims.contains("azp") && text_member(claims, "azp") != options_.client_id)
@@ -150,13 +156,30 @@ class DiscoveredProvider final : public OpenIdProvider {
     return claims;
   }
 
-  static Status add_user_info(const Discovery& found, const std::string& access_token, nlohmann::json& claims,
-                              const std::atomic<bool>& cancelled) {
+  // A provider may sign its answer (OpenID Connect Core, 5.3.2).
+  Result<nlohmann::json> read_user_info(const Discovery& found, const std::string& text,
+                                        const std::atomic<bool>& cancelled) const {
+    if (nlohmann::json plain = read_json(text); plain.is_object()) return plain;
+    auto claims = signed_claims(found, trim(text), cancelled);
+    if (!claims)
+      return fail(claims.error().code,
+                  fmt::format("{} answers with neither JSON nor a valid signed token: {}",
+                              found.user_info->name(), claims.error().message));
+    const bool is_for_us =
+        !claims->contains("aud") || std::ranges::count(list_claim(*claims, "aud"), options_.client_id) > 0;
+    if (is_for_us && (!claims->contains("iss") || text_member(*claims, "iss") == options_.issuer))
+      return claims;
+    return fail(Errc::kDenied,
+                found.user_info->name() + " answers with a token of another issuer, or for another client");
+  }
+
+  Status add_user_info(const Discovery& found, const std::string& access_token, nlohmann::json& claims,
+                       const std::atomic<bool>& cancelled) const {
     const bool fits_header = std::ranges::all_of(access_token, [](char c) { return c > ' ' && c <= '~'; });
     if (!found.user_info || access_token.empty() || !fits_header) return {};
     TRIBUTARY_ASSIGN(const std::string text,
                      found.user_info->get(cancelled, {{"authorization", "Bearer " + access_token}}));
-    nlohmann::json more = read_json(text);
+    TRIBUTARY_ASSIGN(nlohmann::json more, read_user_info(found, text, cancelled));
     if (text_member(more, "sub") != text_member(claims, "sub"))
       return fail(Errc::kDenied, found.user_info->name() + " does not describe the user of the ID token");
     for (const auto& member : more.items()) claims.emplace(member.key(), std::move(member.value()));

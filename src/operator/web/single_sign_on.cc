@@ -93,6 +93,8 @@ Result<SignOnSettings> read_sign_on_settings(const config::Values& values) {
   settings.secret = text("cookie.secret").empty() ? text("client.secret") : text("cookie.secret");
   settings.viewers = roles_in(values.get_list("admin.oidc.roles.view"));
   settings.operators = roles_in(values.get_list("admin.oidc.roles.operate"));
+  settings.provider.needs_roles =
+      std::ranges::count(settings.operators.empty() ? settings.viewers : settings.operators, "*") == 0;
   settings.session_ms = values.get_long("admin.oidc.session.ms");
   if (!sasl::is_protected_url(settings.provider.issuer))
     return refuse("admin.oidc.issuer must begin with https://, or with http:// on loopback");

@@ -64,7 +64,7 @@ class SignOnTest : public testing::Test {
     const std::string url = "http://" + asked.header("host"), line = asked.line();
     const std::lock_guard lock(mutex_);
     if (line.starts_with("GET /keys")) return sasl::key_set_of(signer_);
-    if (line.starts_with("GET /me")) return R"({"sub": "ann", "groups": "sre"})";
+    if (line.starts_with("GET /me")) return user_info_;
     if (line.starts_with("POST")) return json_text(Claims{{"id_token", id_token_}, {"access_token", "a"}});
     return json_text(Claims{{"issuer", url},
                             {"authorization_endpoint", url + "/login"},
@@ -78,6 +78,7 @@ class SignOnTest : public testing::Test {
   const sasl::Signer signer_{"P-256"};
   std::mutex mutex_;  // for id_token_
   std::string id_token_, cookie_, set_cookie_;
+  std::string user_info_ = R"({"sub": "ann", "groups": "sre"})";
   http::FakeServer provider_{
       [this](const http::Recorded& asked) { return http::answer_text("200 OK", answer(asked)); }};
   std::map<std::string, std::string> settings_{
@@ -107,6 +108,24 @@ TEST_F(SignOnTest, Claims_DecideTheRoleOrTheRefusal) {
   settings_["name.claim"] = "email";
   EXPECT_EQ(log_in({{"email", "a@b.c"}, {"email_verified", true}}), "a@b.c views");
   EXPECT_THAT(log_in({{"email", "a@b.c"}, {"email_verified", false}}), HasSubstr("not verified"));
+}
+
+TEST_F(SignOnTest, UserInfo_MayBeSignedAndIsAskedOnlyIfItMatters) {
+  const auto log_in_with = [&](std::string user_info) {
+    {
+      const std::lock_guard lock(mutex_);
+      user_info_ = std::move(user_info);
+    }
+    return log_in({{"groups", nullptr}});
+  };
+  Claims claims{{"sub", "ann"}, {"groups", "sre"}, {"aud", "console"}};
+  EXPECT_EQ(log_in_with(signer_.token("ES256", claims)), "ann operates");
+  EXPECT_THAT(log_in_with(sasl::Signer("P-256").token("ES256", claims)), HasSubstr("signature does not fit"));
+  claims["aud"] = "other";
+  EXPECT_THAT(log_in_with(signer_.token("ES256", claims)), HasSubstr("for another client"));
+  settings_["roles.view"] = "*";
+  settings_.erase("roles.operate");
+  EXPECT_EQ(log_in_with("refused"), "ann views");
 }
 
 TEST_F(SignOnTest, GroupsOfLdap_AreNotSplitAtTheirCommas) {
