@@ -46,7 +46,7 @@ tributary_room(core/coordinator COLD LINKS tributary_wire rocksdb)
 tributary_room(core/share LINKS tributary_coordinator)
 tributary_room(core/group FOLDERS modern consumer streams share LINKS tributary_share)
 tributary_room(core/txn LINKS tributary_coordinator)
-tributary_room(core/formats COLD LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
+tributary_room(core/formats LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
 tributary_room(core/schema FOLDERS avro protobuf json store rest COLD_FOLDERS json rest TOGETHER protobuf/.*
                LINKS tributary_formats tributary_crypto protobuf)
 tributary_room(core/link LINKS tributary_replica tributary_control tributary_schema simdjson nlohmann_json::nlohmann_json)

@@ -1789,14 +1789,15 @@ components:
     SearchResult:
       description: The counts are those of this call.
       type: object
-      required: [records, matched, filter, scanned_records, scanned_bytes, unparsable, remaining, uncounted_partitions, stopped, cursor, unscanned, dead_letters]
+      required: [records, matched, filter, scanned_records, scanned_bytes, unparsable, unparsable_example, remaining, uncounted_partitions, stopped, cursor, unscanned, dead_letters]
       properties:
         records: {type: array, items: {$ref: '#/components/schemas/Record'}}
         matched: {type: integer}
         filter: {type: string, description: 'The filter as it was read, in the language of links; or empty.'}
         scanned_records: {type: integer}
         scanned_bytes: {type: integer}
-        unparsable: {type: integer, description: 'Values that the filter needed as JSON, and that were not.'}
+        unparsable: {type: integer, description: 'Records whose value the filter needed and could not read.'}
+        unparsable_example: {type: string, description: 'The place of one of them, and the cause; or empty.'}
         remaining: {type: integer, format: int64, description: Offsets that are still to scan.}
         uncounted_partitions: {type: array, items: {type: integer}, description: 'They are still to scan, too, but their leader could not be asked for offsets.'}
         stopped: {type: string, enum: [end, limit, time, error]}
@@ -1979,7 +1980,7 @@ components:
     LinkPartition:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
-      required: [flow, source_topic, source_partition, broker, state, reason, is_promoting, position, lag, lag_seconds, kept, dropped, lost_offsets]
+      required: [flow, source_topic, source_partition, broker, state, reason, is_promoting, position, lag, lag_seconds, kept, dropped, lost_offsets, unparsable]
       properties:
         flow: {type: string}
         source_topic: {type: string}
@@ -1994,6 +1995,7 @@ components:
         kept: {type: [integer, 'null']}
         dropped: {type: [integer, 'null']}
         lost_offsets: {type: integer}
+        unparsable: {type: integer, description: Records whose value the filter could not read.}
     RefusedTopic:
       type: object
       required: [topic, reason]
@@ -2166,7 +2168,7 @@ components:
       properties:
         kind:
           type: string
-          enum: [unknown, caught_up, keeps_up, catching_up, steady, slow, no_members, rebalancing, unread, no_commits, stuck, held, lost]
+          enum: [unknown, caught_up, keeps_up, catching_up, steady, slow, no_members, rebalancing, unread, no_commits, stuck, held, lost, dead_letters_blocked]
         text: {type: string, description: One sentence.}
         place: {anyOf: [{$ref: '#/components/schemas/LagPlace'}, {type: 'null'}]}
         transactional_id: {type: [string, 'null'], description: Of the transaction that holds the group.}

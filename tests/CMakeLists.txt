@@ -49,6 +49,7 @@ set_tests_properties(hdfs stores PROPERTIES ENVIRONMENT GTEST_FILTER=-RealHdfs.*
 foreach(room broker link) # for unit/control/test_cluster.h
   target_include_directories(${room}_tests PRIVATE ${CMAKE_SOURCE_DIR}/src/core/control)
 endforeach()
+target_link_libraries(formats_tests PRIVATE tributary_schema) # it parses their Avro schemas
 target_link_libraries(ops_tests PRIVATE rdkafka) # its partitioners are compared with ours
 
 # Debian's own Python: jsonschema comes as a package.

@@ -167,6 +167,7 @@ GROUPS = {
         script("interop/stores/avro-java", 300, needs="java"),
         script("interop/avro/avro-oracle", 400, needs="java"),
         script("interop/stores/parquet", 500, needs="foreign"),
+        script("interop/stores/column-round-trip", 400, needs="foreign"),
         script("interop/stores/hdfs", 700, needs="java store"),
     ],
     "tiered-clients": [

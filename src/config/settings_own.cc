@@ -30,6 +30,10 @@ constexpr Setting kRows[] = {
      .listed = false,
      .doc = "New schemas get ids above this number times 100 million. Give clusters that links connect different "
             "numbers."},
+    {.name = "schema.registry.incompatible.error.code", .type = kString, .default_value = "409", .allowed = "409|40901",
+     .own = true, .listed = false,
+     .doc = "The `error_code` for an incompatible schema. Confluent Schema Registry sends 40901 from version 8.2 on, "
+            "but franz-go knows only 409. The HTTP status is 409 either way."},
     {.name = "schema.registry.users", .type = kPassword, .reloadable = true, .own = true, .listed = false,
      .doc = "Users who may log in to the schema registry but not to the admin port, as NAME:PASSWORD, separated by "
             "blanks or lines. Only access rules limit them."},
@@ -299,6 +303,10 @@ constexpr Setting kRows[] = {
      .doc = "With the schema registry on, values with a schema id become typed fields in hourly files."},
     {.name = "tributary.archive.hourly.schema.dir", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Directory with Avro schemas. The JSON values of a topic with a file TOPIC.avsc become typed fields."},
+    {.name = "tributary.archive.hourly.stable.columns", .type = kList, .default_value = "", .allowed = "@patterns",
+     .own = true, .listed = false,
+     .doc = "Topics with older hourly files that switch to stable columns, as regular expressions. The types of their "
+            "columns change once. New topics have stable columns anyway."},
     {.name = "tributary.archive.hourly.threads", .type = kInt, .default_value = "4", .allowed = "[1,100]", .own = true,
      .listed = false,
      .doc = "Number of partitions whose hourly files are written at a time. Each takes up to 200 MB of memory while much "

@@ -3,6 +3,7 @@
 #include "tributary/formats/row_format.h"
 #include "tributary/formats/row_places.h"
 #include "tributary/formats/row_writer.h"
+#include "tributary/schema/columns.h"
 
 namespace {
 
@@ -30,12 +31,12 @@ std::vector<uint8_t> good_file(formats::FileFormat kind, formats::AvroCodec code
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   constexpr size_t kLimit = 1 << 20;
   const auto ignore = [](const formats::RowPlace&) {};
-  (void)formats::read_row_places({data, size}, kLimit, ignore);
+  (void)formats::read_row_places({data, size}, kLimit, schema::read_file_head, ignore);
   if (size < 3) return 0;
   auto file = good_file(static_cast<formats::FileFormat>(data[0] % 2),
                         static_cast<formats::AvroCodec>(data[0] / 2 % 4));
   const size_t at = load_be<uint16_t>(data + 1) % file.size();
   std::copy_n(data + 3, std::min(size - 3, file.size() - at), &file[at]);
-  (void)formats::read_row_places(file, kLimit, ignore);
+  (void)formats::read_row_places(file, kLimit, schema::read_file_head, ignore);
   return 0;
 }

@@ -3,17 +3,18 @@
 #include "tributary/base/assert.h"
 #include "tributary/formats/row_format.h"
 #include "tributary/formats/row_writer.h"
+#include "tributary/schema/columns.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace tributary;
   const std::string_view input = as_text(ByteView(data, size)), first = input.substr(0, input.find('\n'));
-  auto schema = formats::ValueSchema::read(first);
+  auto schema = schema::read_schema_file(first);
   // Most inputs are no record, so they are tried as the type of a field too.
   if (!schema)
-    schema = formats::ValueSchema::read(
+    schema = schema::read_schema_file(
         fmt::format(R"({{"type":"record","name":"V","fields":[{{"name":"f","type":{}}}]}})", first));
   if (!schema) return 0;
-  TRIBUTARY_ASSERT(formats::ValueSchema::read(schema->text).value().text == schema->text);
+  TRIBUTARY_ASSERT(schema::read_schema_file(schema->text).value().text == schema->text);
   wire::BatchBuilder builder({});
   const std::string value = fmt::format(R"({{"f":{}}})", input.substr(first.size()));
   builder.append(0, std::nullopt, as_bytes(value));

@@ -3,27 +3,13 @@
 // it valid.
 #include <simdjson.h>
 
-#include "tributary/base/assert.h"
-#include "tributary/formats/merged_columns.h"
+#include "checked_columns.h"
 #include "tributary/schema/schema.h"
 #include "tributary/schema/seeker.h"
 
 namespace {
 
 using namespace tributary;
-
-// `data` fits the schema.
-void check_columns(const schema::Schema& avro, ByteView data) {
-  auto source = avro.columns(data).and_then(formats::ValueSchema::read_rows);
-  if (!source) return;
-  const auto merged =
-      formats::MergedColumns().with(std::make_shared<formats::ValueSchema>(std::move(*source)));
-  const auto columns = merged.and_then(&formats::MergedColumns::schema);
-  std::vector<uint8_t> converted;
-  if (!columns || !merged->convert(0, data, converted)) return;
-  if (const auto reader = schema::parse(schema::Type::kAvro, columns->text, {}))
-    TRIBUTARY_ASSERT((*reader)->seeker()->fits(converted));
-}
 
 void check_value(const schema::Schema& avro, ByteView data) {
   std::string json;

@@ -1,4 +1,5 @@
 // Two JSON Schemas and a document may hold any bytes. The input has one in each line.
+#include "checked_columns.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/text.h"
 #include "tributary/schema/schema.h"
@@ -20,6 +21,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string json;
   (void)(*writer)->from_json(lines[2], "", bytes);
   (void)(*writer)->to_json(as_bytes(lines[2]), json);
-  (void)(*writer)->columns({});
+  check_columns(**writer, as_bytes(lines[2]));
   return 0;
 }

@@ -1,5 +1,6 @@
 // A Protobuf schema and a record may hold any bytes. The input is the schema as text or as a descriptor, the
 // byte 0xff, and the record as bytes or as JSON.
+#include "checked_columns.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/json.h"
 #include "tributary/base/text.h"
@@ -20,6 +21,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (!again->from_json(record, "", bytes)) bytes.assign(record.begin(), record.end());
   std::string json;
   if (again->to_json(bytes, json)) TRIBUTARY_ASSERT(!read_json(json).is_discarded());
-  (void)again->columns(bytes);
+  check_columns(*again, bytes);
   return 0;
 }

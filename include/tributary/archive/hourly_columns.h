@@ -1,20 +1,15 @@
-// Typed columns for values that name a registered schema. They follow from the records alone, so the same
-// records give the same files at any time. Several versions share merged columns (formats/merged_columns.h).
-//
-// Readers fail on a folder in which `value` has fields in one file and is bytes in another. So the first
-// columns of a partition are noted, and later files have them if none of their records can be decoded:
-//
-//   CLUSTER/TOPIC/TOPIC-ID/columns-PARTITION   their Avro schema
+// Typed columns for values that name a registered schema. A file has the columns of the schemas in its
+// records, under the names that the topic's list gives them (archive/topic_columns.h). So the same records
+// give the same files at any time. A file without such records has all columns of the list.
 //
 // One thread.
 #pragma once
 #include <map>
 
-#include "tributary/archive/hourly_files.h"
-#include "tributary/archive/segment_object.h"
-#include "tributary/formats/json_encoder.h"
+#include "tributary/archive/topic_columns.h"
 #include "tributary/formats/merged_columns.h"
 #include "tributary/schema/catalog.h"
+#include "tributary/schema/columns.h"
 
 namespace tributary::archive {
 
@@ -22,17 +17,15 @@ class RegisteredColumns {
  public:
   static constexpr size_t kMostSchemas = 1000;  // records with further ones are not decoded
 
-  // Asks options.catalog for the schemas of the records. Fails if it cannot tell now.
-  Status find(std::string_view topic, ByteView batches, const HourlyOptions& options);
-  // Takes the noted columns, if find() has found none.
-  Status recall(ObjectStore& store, const PartitionAddress& address, const HourlyOptions& options);
-  // Notes what find() has found, unless the partition has a note.
-  Status note(ObjectStore& store, const PartitionAddress& address) const;
+  // Asks options.catalog for the schemas of the records, and adds their columns to the topic's list. Fails if
+  // the catalog cannot tell now.
+  Status find(const HourlyTarget& target, const HourlyTopic& topic, ByteView batches,
+              const HourlyOptions& options);
 
   // Null: the values are bytes.
   const formats::ValueSchema* schema() const { return schema_ ? &*schema_ : nullptr; }
-  // Why the first schema that was left out gives no columns. Empty: none was left out.
-  const std::string& warning() const { return warning_; }
+  // Why the first schema that was left out gives no columns, and which new columns a query may miss.
+  const std::vector<std::string>& warnings() const { return warnings_; }
   // Appends the record's value in that schema. Returns false if it does not fit.
   bool encode(const wire::RecordView& record, std::vector<uint8_t>& out);
 
@@ -40,28 +33,35 @@ class RegisteredColumns {
   // The columns of one schema, or of one message in Protobuf.
   struct Layout {
     schema::SchemaPtr schema;
-    std::shared_ptr<const formats::ValueSchema> columns;  // null: there are none
-    bool is_used = false;                                 // a record fits them
-    std::optional<size_t> source = {};                    // in `merged_`
+    std::unique_ptr<schema::Columns> columns;  // null: there are none
+    bool is_used = false;                      // a record fits them
+    std::optional<size_t> source = {};         // in `merged_`
   };
   using LayoutKey = std::pair<schema::SchemaName, std::string_view>;  // with Schema::message_of()
 
+  Status look_at(ByteView batches, std::string_view topic, const HourlyOptions& options);
   Status look_at(const wire::RecordView& record, std::string_view topic, schema::Catalog& catalog);
-  // Returns the value in the encoding of the layout's columns.
-  std::optional<ByteView> read(const Layout& layout, ByteView data);
-  Status merge(Layout& layout, const HourlyOptions& options);
+  Layout* find_layout(const schema::SchemaName& name, ByteView data);
+  Status add_layout(const schema::SchemaName& name, ByteView data, std::string_view topic,
+                    schema::Catalog& catalog);
+  Status decide(TopicColumns& columns, std::string_view topic, const HourlyOptions& options) const;
+  Status merge(Layout& layout, TopicColumns& columns, const HourlyOptions& options);
+  void stand_in(const TopicColumns& columns, const HourlyOptions& options);
+  void warn_of_new_columns(const TopicColumns& before, const TopicColumns& after);
   void leave_out(const schema::SchemaName& name, const Error& why);
   Status pass_over(const schema::SchemaName& name);
 
+  schema::ColumnStyle style_ = schema::ColumnStyle::kStable;
   std::map<schema::SchemaName, schema::SchemaPtr> schemas_;  // null: there is no such schema
   std::map<LayoutKey, Layout> layouts_;
+  std::pair<const LayoutKey, Layout>* last_found_ = nullptr;  // most records are like the one before
+  size_t values_ = 0;                                         // that are not null
   formats::MergedColumns merged_;
   std::optional<formats::ValueSchema> schema_;
-  std::string warning_;
+  std::vector<std::string> warnings_;
 
-  formats::JsonEncoder encoder_;
-  std::string json_;
-  std::vector<uint8_t> joined_, encoded_;
+  schema::Columns::Scratch scratch_;
+  std::vector<uint8_t> joined_;
 };
 
 }  // namespace tributary::archive

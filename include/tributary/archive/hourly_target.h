@@ -21,12 +21,18 @@ struct HourlyTarget {
   // Returns the schema of a topic's JSON values, or null if it has none.
   std::function<Result<std::optional<formats::ValueSchema>>(const std::string& topic)> schema_of =
       [](const std::string&) { return std::nullopt; };
+  // Says whether the operator lets a topic with older files change to stable columns
+  // (archive/topic_columns.h).
+  std::function<bool(const std::string& topic)> wants_stable_columns = [](const std::string&) {
+    return false;
+  };
   // Is told of files that have been written.
   std::function<void(const HourlyFiles&)> on_files = [](const HourlyFiles&) {};
   // Is told of each gap that the files come to, and of what happens then.
   std::function<void(const PartitionAddress&, const OffsetRange&, std::string_view consequence)> on_gap =
       [](const PartitionAddress&, const OffsetRange&, std::string_view) {};
-  // Is told why files that have been written lack the typed fields of a registered schema.
+  // Is told why files that have been written lack typed fields of a registered schema, or have them
+  // elsewhere.
   std::function<void(const PartitionAddress&, std::string_view why)> on_untyped = [](const PartitionAddress&,
                                                                                      std::string_view) {};
 

@@ -21,9 +21,25 @@ struct ShareSettings {
 ShareSettings share_settings(const Image& image, const config::Values& values, NodeId node,
                              std::string_view group);
 
+// What decides whether share groups may write dead letters to a topic.
+struct DeadLetterTopic {
+  std::string name;
+  std::string prefix;                 // errors.deadletterqueue.topic.name.prefix
+  bool is_created = false;            // errors.deadletterqueue.auto.create.topics.enable
+  std::optional<bool> takes_letters;  // errors.deadletterqueue.group.enable; null: the topic does not exist
+};
+inline constexpr std::string_view kDeadLetterTopicSetting = "errors.deadletterqueue.topic.name";
+inline constexpr std::string_view kDeadLetterPrefixSetting = "errors.deadletterqueue.topic.name.prefix";
+inline constexpr std::string_view kCreateDeadLetterTopicsSetting =
+    "errors.deadletterqueue.auto.create.topics.enable";
+inline constexpr std::string_view kTakesDeadLettersSetting = "errors.deadletterqueue.group.enable";
+
 // Returns why share groups may not write dead letters to this topic, and what to do about it; or an empty
 // text. A missing topic is no fault if errors.deadletterqueue.auto.create.topics.enable is set.
+std::string dead_letter_fault(const DeadLetterTopic& topic);
 std::string dead_letter_fault(const Image& image, const config::Values& values, NodeId node,
                               std::string_view topic);
+// Returns whether the topic is compacted, and so refuses records without a key.
+bool needs_keys(const Image& image, const config::Values& values, NodeId node, std::string_view topic);
 
 }  // namespace tributary::control

@@ -1,5 +1,7 @@
 // Avro's binary encoding of numbers, bytes and strings.
 #pragma once
+#include <array>
+#include <bit>
 #include <optional>
 #include <vector>
 
@@ -14,11 +16,28 @@ inline void put_varint(std::vector<uint8_t>& out, uint64_t value) {
 }
 
 // For int, long, lengths, counts, and the branch of a union.
-inline void put_long(std::vector<uint8_t>& out, int64_t value) { put_varint(out, zigzag64(value)); }
+[[gnu::always_inline]] inline void put_long(std::vector<uint8_t>& out, int64_t value) {
+  const uint64_t bits = zigzag64(value);
+  bits < 0x80 ? out.push_back(static_cast<uint8_t>(bits)) : put_varint(out, bits);
+}
 
 inline void put_bytes(std::vector<uint8_t>& out, ByteView value) {
   put_long(out, static_cast<int64_t>(value.size()));
   out.insert(out.end(), value.begin(), value.end());
+}
+
+template <typename Real>
+void put_real(std::vector<uint8_t>& out, Real value) {
+  static_assert(std::endian::native == std::endian::little, "Avro has these numbers in little-endian order");
+  const auto bytes = std::bit_cast<std::array<uint8_t, sizeof(Real)>>(value);
+  out.insert(out.end(), bytes.begin(), bytes.end());
+}
+
+// `number` is in two's complement, the highest byte first. `size` is that of a fixed, or 0 for bytes.
+inline void put_decimal(std::vector<uint8_t>& out, ByteView number, size_t size) {
+  if (size == 0) return put_bytes(out, number);
+  out.insert(out.end(), size - number.size(), number.front() < 0x80 ? 0 : 0xff);
+  out.insert(out.end(), number.begin(), number.end());
 }
 
 // For a union of null and bytes, in this order.

@@ -5,7 +5,7 @@
 
 #include "tributary/base/bytes.h"
 #include "tributary/base/ids.h"
-#include "tributary/base/result.h"
+#include "tributary/formats/value_schema.h"
 
 namespace tributary::formats {
 
@@ -16,10 +16,11 @@ struct RowPlace {
   bool operator==(const RowPlace&) const = default;
 };
 using VisitRow = std::function<void(const RowPlace&)>;
+using ReadHead = Result<ValueSchema> (*)(std::string_view avro_schema);  // see schema/columns.h
 
 // Visits the rows in their order. Fails with kUnsupported for the Parquet of other programs, with kCorruption
 // for any other file, and with kTooLarge if a block or a column needs more than `memory_limit` bytes. Some
 // rows may have been visited then.
-Status read_row_places(ByteView file, size_t memory_limit, const VisitRow& visit);
+Status read_row_places(ByteView file, size_t memory_limit, ReadHead read_head, const VisitRow& visit);
 
 }  // namespace tributary::formats

@@ -17,6 +17,7 @@ inline constexpr std::string_view kRowTypes[] = {kRowName, kHeaderName};
 
 // Returns the rows' Avro schema. `values` says what the values are; null: bytes.
 std::string row_schema(const ValueSchema* values);
+ValueSchema row_types(const ValueSchema* values);  // the same, without the text
 
 class RowWriter {
  public:

@@ -1,5 +1,5 @@
-// The Avro schema of a topic whose values are JSON objects. All of Avro's types are supported. As the
-// specification demands, a logical type that is unknown or invalid counts as its underlying type.
+// The types of the values in hourly files, in Avro's terms. schema/columns.h makes them of schema files and
+// of registered schemas.
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -12,7 +12,8 @@
 namespace tributary::formats {
 
 struct ValueSchema {
-  // A type where it is used: by itself, or in a union with null.
+  // A type where it is used: by itself, or in a union with null. If that type is a union too, both form one
+  // union that begins with null.
   struct Use {
     uint32_t type = 0;    // its place in `types`
     int8_t null_at = -1;  // null's branch in the union; -1: there is no such union
@@ -20,7 +21,7 @@ struct ValueSchema {
   struct Field {
     std::string name;
     Use use;
-    std::optional<std::vector<uint8_t>> missing;  // what is written if an object does not have the field
+    std::optional<std::vector<uint8_t>> missing = {};  // what is written if an object does not have the field
   };
   enum class Kind : uint8_t {
     kNull,
@@ -36,16 +37,14 @@ struct ValueSchema {
     kEnum,
     kArray,
     kMap,
-    kUnion,  // of anything but null and one other type
+    kUnion,  // the names of its fields are those of Parquet's columns
   };
   enum class Logical : uint8_t { kNone, kDecimal, kUuid, kDate, kTimeOfDay, kTimestamp, kLocalTimestamp };
-  // What JSON a type takes beyond the usual, so that one odd field does not cost a record its columns. It is
-  // the attribute "jsonForm", which only read_rows() reads.
+  // What a string holds.
   enum class JsonForm : uint8_t {
     kUsual,
-    kText,    // "text": a string has the JSON text of any value
-    kSymbol,  // "symbol": the same, but a JSON string loses its quotes
-    kIeee,    // "ieee": a float or double may also be "NaN", "Infinity" or "-Infinity"
+    kText,    // the JSON text of any value
+    kOthers,  // a JSON object with the members that the record around it has no fields for
   };
   struct Type {
     Kind kind = Kind::kEnum;
@@ -60,15 +59,21 @@ struct ValueSchema {
     JsonForm json_form = JsonForm::kUsual;
   };
 
-  // Reads the bytes of a file that somebody has saved (base/text_input.h). Returns kInvalidArgument with the
-  // field's name if something in the schema cannot be used.
-  static Result<ValueSchema> read(std::string_view bytes);
-  // Reads the schema of whole rows, which defines names that a schema of values may not define.
-  static Result<ValueSchema> read_rows(std::string_view text);
+  uint32_t add(Type type) {
+    types.push_back(std::move(type));
+    return static_cast<uint32_t>(types.size() - 1);
+  }
+  // Returns the use of a union with these types, which are named by their positions.
+  Use add_union(const std::vector<uint32_t>& branches);
+  // Returns the types of all branches, or the type itself. Null stands for null.
+  std::vector<std::optional<uint32_t>> branches_of(Use use) const;
+  // Returns the encoding of null, if the use allows it.
+  std::optional<std::vector<uint8_t>> null_of(Use use) const;
 
-  std::string text;  // for the head of a file: without the attributes that a reader could refuse
-  std::vector<Type> types;
-  uint32_t root = 0;  // the record that each value is
+  std::string text = {};  // for the head of an Avro file
+  std::vector<Type> types = {};
+  uint32_t root = 0;             // the record that each value is
+  bool is_beside_bytes = false;  // `value` stays bytes, and the column typed_value has these types
 };
 
 // In the order of ValueSchema::Kind.

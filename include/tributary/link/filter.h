@@ -9,20 +9,25 @@
 //   in ("a", "b", 3)         equal to one of them
 //   =~ "regex"               matches anywhere in a text (RE2: no backtracking)
 //   starts_with "text"       for texts
+//   contains "text"          a part of a text or number, ignoring case
 //   exists                   the field is there; a JSON null is not
-//   key, value               texts, the record's bytes
+//   key, value               texts: the record's bytes. They also equal what a schema makes of them, and the
+//                            digits of a binary integer
 //   header("name")           the last header of that name, a text
 //   json("/a/b/0")           a field of the value, which is JSON or has a schema (RFC 6901)
-//   timestamp, partition     numbers: milliseconds, and the source's partition
-//   contains("text")         in the key, the value or a header, in any case; a number also as 4 or 8 bytes
+//   number(json("/a"))       a field, key, value or header if it is a number, or a text that is one
+//   timestamp                milliseconds
+//   partition, offset        at the source
+//   contains("text")         in the key, the value or a header, ignoring case; a number also in binary
 //                            (a key or value with a schema is also searched as JSON)
 //   sample(n)                one record in n, by its source partition and offset
 //   "text" 12 -4.5 true      constants; in texts \" and \\ stand for " and \.
 //
-// A comparison is false if a field is missing or the types differ; != is the opposite of ==. A field that is
-// used alone is a condition, which holds if the field is true.
+// Numbers of any length compare exactly. A comparison is false if a field is missing or the types differ; !=
+// is the opposite of ==. A field that is used alone is a condition, which holds if the field is true.
 #pragma once
 #include <memory>
+#include <string>
 #include <string_view>
 
 #include "tributary/base/ids.h"
@@ -57,6 +62,22 @@ enum class Verdict {
   kDrop,
   kUnparsable,  // a field of the value was needed, but neither JSON nor a known schema reads the value
   kUndecided,   // a schema was needed, and the catalog cannot tell now; try again
+};
+
+// Returns why a filter cannot read the value of a record.
+std::string why_unparsable(const wire::RecordView& record, const TopicSchemas& schemas);
+
+// Counts the records that a filter could not read, and names one of them.
+struct UnparsableRecords {
+  uint64_t count = 0;
+  int32_t partition = 0;
+  Offset offset = 0;
+  std::string why = {};
+
+  void add(const FilteredRecord& record);
+  void add(const UnparsableRecords& others);
+  // Such as: partition 0, offset 12: the value is not valid JSON. Empty if there is none.
+  std::string example() const;
 };
 
 struct FilterProgram;

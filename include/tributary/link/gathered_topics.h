@@ -14,6 +14,8 @@ class GatheredTopics {
  public:
   void add(const LinkDefinition& link);  // also if it is paused
   bool contains(std::string_view topic) const;
+  // True if a flow selects the source's topic, and gathers it into `topic`.
+  bool gathers(std::string_view source, std::string_view topic) const;
 
  private:
   struct Into {

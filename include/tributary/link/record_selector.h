@@ -1,6 +1,7 @@
 // Reads the records of batches and selects those that a filter keeps. Its memory is reused from batch to
 // batch, so each thread needs its own.
 #pragma once
+#include <forward_list>
 #include <vector>
 
 #include "tributary/link/definition.h"
@@ -30,6 +31,8 @@ class RecordSelector {
     TopicSchemas schemas = {};
     // For a compacted target: keeps each tombstone that may delete a record which the filter has kept.
     bool keeps_tombstones = false;
+    // For a replay: a dead letter loses the key that its share group had to make up.
+    bool removes_added_keys = false;
   };
 
   // Fails with kCorruption if the records cannot be read, and with kTooLarge if they exceed the limit when
@@ -41,19 +44,22 @@ class RecordSelector {
   const std::vector<wire::RecordView>& kept() const { return kept_; }
   const std::vector<wire::RecordView>& dead_letters() const { return dead_letters_; }
   uint64_t seen() const { return seen_; }
-  uint64_t unparsable() const { return unparsable_; }
+  const UnparsableRecords& unparsable() const { return unparsable_; }
   bool keeps_all() const { return kept_.size() == seen_; }
+  bool has_changed_records() const { return !rewritten_.empty(); }
 
  private:
   // Returns false if the filter is undecided.
   bool judge(const wire::BatchView& batch, const wire::RecordView& record, const Selection& question);
+  wire::RecordView without_added_key(const wire::RecordView& record);
 
   Filter::Scratch scratch_;
   std::vector<uint8_t> inflated_;
   std::vector<wire::RecordView> kept_;
   std::vector<wire::RecordView> dead_letters_;
   uint64_t seen_ = 0;
-  uint64_t unparsable_ = 0;
+  UnparsableRecords unparsable_;
+  std::forward_list<std::vector<uint8_t>> rewritten_;  // batches with one record of kept_ each
 };
 
 }  // namespace tributary::link

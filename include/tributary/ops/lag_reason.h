@@ -19,6 +19,7 @@ struct LagReason {
     kStuck,
     kHeld,  // by a transaction
     kLost,
+    kDeadLettersBlocked,
   };
   struct Place {
     PartitionId partition;

@@ -140,7 +140,8 @@ struct ReplayPlan {
   Metadata source = {};  // has only the partitions that are read
   Reach reach = Reach::kTopic;
   tributary::link::ReplayDefinition definition = {};
-  bool is_complete = true;  // false: the archive could not be searched for records of the span
+  bool is_complete = true;          // false: the archive could not be searched for records of the span
+  bool leaves_letters_out = false;  // dead letters without key and value
 };
 Json to_json(const ReplayPart& part);
 Json to_json(const ReplayPlan& plan);

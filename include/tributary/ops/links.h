@@ -39,6 +39,8 @@ struct LinkStatus {
   std::vector<std::string> source() const;  // the addresses in its definition
   size_t failed() const;
   size_t stalled() const;
+  // Says how many records the filters could not read, and names one. Empty if there was none.
+  std::string unparsable_text() const;
   // These three add up all partitions.
   std::optional<int64_t> position() const;
   std::optional<int64_t> kept() const;

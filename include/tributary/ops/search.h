@@ -1,6 +1,7 @@
 // Searches the records of a topic. One call reads for a bounded time and returns a cursor for the rest, so a
 // search shows progress, and stops when its client stops asking.
 #pragma once
+#include "tributary/link/filter.h"
 #include "tributary/ops/dead_letters.h"
 #include "tributary/ops/record.h"
 #include "tributary/ops/topics.h"
@@ -38,7 +39,8 @@ struct Unscanned {
 };
 
 struct ScanCounts {
-  uint64_t records = 0, bytes = 0, matched = 0, unparsable = 0;
+  uint64_t records = 0, bytes = 0, matched = 0;
+  link::UnparsableRecords unparsable = {};
 };
 
 enum class ScanStop { kEnd, kLimit, kTime, kError };

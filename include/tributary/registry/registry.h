@@ -3,6 +3,7 @@
 // thread.
 #pragma once
 #include "tributary/registry/follower.h"
+#include "tributary/schema/adoption.h"
 #include "tributary/schema/catalog.h"
 #include "tributary/schema/rest.h"
 
@@ -24,6 +25,14 @@ class Registry {
   // Reads again before it says that there is no such schema.
   schema::Catalog& asking() { return asking_; }
 
+  // The subjects of these become this cluster's own (schema/adoption.h), before the next call or in adopt().
+  void set_promotions(std::vector<schema::Promotion> promotions);
+  bool has_unadopted() const;
+  // The same, but false for a while after a failed attempt.
+  bool is_adoption_due() const;
+  // Blocks for up to two seconds. Does nothing unless an adoption is due.
+  Status adopt();
+
   Follower follower;
 
  private:
@@ -33,6 +42,7 @@ class Registry {
    public:
     Finder(Registry& registry, bool may_wait) : registry_(registry), may_wait_(may_wait) {}
     Result<schema::SchemaPtr> find(const schema::SchemaName& name, std::string_view subject) override;
+    Result<schema::SchemaPtr> latest(std::string_view subject) override;
 
    private:
     Registry& registry_;
@@ -49,6 +59,7 @@ class Registry {
   Result<schema::Outcome> write(Plan next, const schema::Request& request, const schema::Rights& rights,
                                 Clock::time_point deadline);
   Status append(const Plan& plan) REQUIRES(writing_);
+  Status adopt(const schema::Promotion& promotion, Clock::time_point deadline) REQUIRES(writing_);
   Result<schema::SchemaPtr> parsed(const schema::SchemaName& name, std::string_view subject);
 
   Host& host_;
@@ -58,6 +69,10 @@ class Registry {
   Finder known_{*this, false}, asking_{*this, true};
   Mutex writing_;
   std::optional<client::Cluster> writer_ GUARDED_BY(writing_);
+  mutable Mutex mutex_;
+  std::vector<schema::Promotion> promotions_ GUARDED_BY(mutex_);
+  std::vector<schema::Promotion> unadopted_ GUARDED_BY(mutex_);  // as far as this broker knows
+  Clock::time_point next_adoption_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::registry

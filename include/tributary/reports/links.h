@@ -15,6 +15,8 @@ struct LinkPartition {
   int64_t lost = 0;  // offsets that the source no longer had, since then too
   // Of a mirror whose source has other records than were copied: from which offset on; -1: not known yet.
   std::optional<int64_t> fork = {};
+  int64_t unparsable = 0;  // records that the filter could not read, since this broker leads the partition
+  std::string unparsable_example = {};
 
   void fields(auto& f) {
     f("bytes", bytes, "dropped", dropped, "flow", flow);
@@ -23,6 +25,7 @@ struct LinkPartition {
     f("lag", lag, "lag_seconds", lag_seconds, "lost_offsets", lost, "mode", mode, "partition", partition);
     f("position", position, "reason", reason, "records", records, "source_end", source_end);
     f("source_partition", source_partition, "source_topic", source_topic, "state", state, "topic", topic);
+    if (f.has(unparsable > 0)) f("unparsable", unparsable, "unparsable_example", unparsable_example);
   }
 };
 

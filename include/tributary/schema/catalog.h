@@ -13,6 +13,8 @@ class Catalog {
   // kNotFound: there is no such schema. kInvalidArgument: it cannot be parsed, or the id is ambiguous. Every
   // other code means that the catalog cannot tell now.
   virtual Result<SchemaPtr> find(const SchemaName& name, std::string_view subject) = 0;
+  // Returns the latest version of a subject, and fails like find(). Not every catalog knows subjects.
+  virtual Result<SchemaPtr> latest(std::string_view /*subject*/) { return fail(Errc::kNotFound, ""); }
 };
 
 // False if another attempt may find the schema.

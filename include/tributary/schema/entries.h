@@ -26,7 +26,10 @@ struct Definition {
   std::vector<Reference> references;
   std::string metadata, rules;  // JSON for clients; empty if there is none
 
-  Guid guid() const;
+  // As Confluent's registry computes it. An empty object counts for that registry, but is not kept here.
+  Guid guid(bool has_empty_metadata = false, bool has_empty_rules = false) const;
+  // Of the exact content. Earlier versions gave it as the GUID, so records may have it.
+  Guid digest() const;
   bool operator==(const Definition&) const = default;
 };
 
@@ -34,11 +37,13 @@ struct Version {
   std::string subject;  // qualified, as it is called in this cluster
   int32_t number = 0;
   int32_t id = 0;
-  Guid guid = {};
+  Guid guid = {};  // it stays if the definition is written differently
   bool is_deleted = false;
   std::shared_ptr<const Definition> definition;
-  std::string link = {};  // that has brought it; empty if it is this cluster's own
-  Offset since = 0;       // in its topic
+  std::string link = {};       // that has brought it; empty if it is this cluster's own
+  Offset since = 0;            // in its topic
+  Guid digest = {};            // of the definition
+  bool is_normalized = false;  // by this registry; others may sort a text without being asked to
 
   std::string subject_of(const Reference& reference) const;
 };
@@ -64,6 +69,7 @@ struct Config {
   std::optional<bool> normalize;
   std::optional<std::string> alias;  // another subject, for which this one stands
   std::optional<std::string> group;  // only versions with the same value of this property are compared
+  std::string others = {};           // a JSON object with all further members; empty if there are none
 };
 
 // Adds the members that records and the REST API have in common.
@@ -79,6 +85,7 @@ struct Key {
     kDeleteSubject,  // soft-deletes all versions up to one
     kClearSubject,   // drops the soft-deleted versions
     kHighestId,      // ours; other registries skip it
+    kAdoption,       // ours too; `subject` is the name of a promotion (schema/adoption.h)
   };
   Kind kind = Kind::kSchema;
   std::string subject;
@@ -98,6 +105,7 @@ Record mode_record(const std::string& scope, Mode mode);
 Record deleted_subject_record(const std::string& subject, int32_t last_version);
 // `topic_id` tells a later reader whether the record has been copied into another topic.
 Record highest_id_record(int32_t id, std::string_view topic_id);
+Record adoption_record(const std::string& promotion, std::string_view token);
 
 // A record that was read. Its key's kind says which members count.
 struct Entry {
@@ -108,11 +116,14 @@ struct Entry {
 
   int32_t id = 0;  // kSchema and kHighestId
   bool is_deleted = false;
+  bool is_normalized = false;
   Definition definition;
+  Guid guid = {};
   Config config;
   Mode mode = Mode::kReadWrite;
   int32_t last_version = 0;
   std::string topic_id;
+  std::string token;  // kAdoption
 };
 
 // One thread.

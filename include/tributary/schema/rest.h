@@ -37,6 +37,7 @@ struct Site {
   std::string cluster_id, version;
   int32_t id_range = 0;
   OriginsOf origins_of = [](std::string_view) { return std::vector<Origin>(); };
+  int incompatible_code = 409;
 };
 
 struct Outcome {

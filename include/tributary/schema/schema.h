@@ -27,6 +27,8 @@ enum class Type : uint8_t { kAvro, kProtobuf, kJson };
 std::string_view name_of(Type type);
 std::optional<Type> type_named(std::string_view name);
 
+class Columns;
+enum class ColumnStyle : uint8_t;
 class Seeker;
 class Schema;
 using SchemaPtr = std::shared_ptr<const Schema>;
@@ -42,6 +44,15 @@ enum class Form : uint8_t {
   kNormalized,  // or this one, if the client asks for it
   kSerialized,  // a FileDescriptorProto in base64; for other types the same as kPlain
   kResolved,    // Avro with its references written inline; for other types the same as kPlain
+  // These two write each map of Protobuf as map<…>. For other types they are the same as kPlain.
+  kEntriesCounted,    // message indexes count the entry type of a map; earlier versions stored this text
+  kEntriesUncounted,  // they do not
+};
+
+// Confluent's compatibilityPolicy. It matters only for JSON Schema.
+enum class Policy : uint8_t {
+  kStrict,
+  kLenient,  // properties may come and go, whether the object is open or closed
 };
 
 class Schema {
@@ -56,7 +67,10 @@ class Schema {
   // Returns why data of `writer`, which has the same type, cannot be read with this schema. Each sentence
   // names a path and a rule. Empty: it can be read. Fails with kTooLarge if the comparison takes too many
   // steps.
-  virtual Result<std::vector<std::string>> why_cannot_read(const Schema& writer) const = 0;
+  Result<std::vector<std::string>> why_cannot_read(const Schema& writer,
+                                                   Policy policy = Policy::kStrict) const {
+    return compare(writer, policy);
+  }
 
   // In these three, `data` is what follows the schema's id in a record. For Protobuf it begins with the
   // indexes of the message. Data that does not fit is kCorruption, and JSON that does not fit is
@@ -65,9 +79,9 @@ class Schema {
   // `message` names one of Protobuf's messages. Empty: the first one.
   virtual Status from_json(std::string_view json, std::string_view message,
                            std::vector<uint8_t>& data) const = 0;
-  // Returns the Avro schema of a record into which formats::JsonEncoder puts what to_json() makes of such
-  // data. Fails with kUnsupported if there is none.
-  virtual Result<std::string> columns(ByteView data) const = 0;
+  // Returns the typed fields of such data (schema/columns.h). The schema must outlive them. Fails with
+  // kUnsupported if there are none.
+  virtual Result<std::unique_ptr<Columns>> columns(ByteView data, ColumnStyle style) const = 0;
   // Returns the full name of the data's Protobuf message, or nothing. Data of one name has the same columns.
   virtual std::string_view message_of(ByteView /*data*/) const { return {}; }
   // Null if fields can be found only in what to_json() makes. It lives as long as the schema.
@@ -77,6 +91,8 @@ class Schema {
   explicit Schema(std::vector<Import> imports) : imports_(std::move(imports)) {}
 
  private:
+  virtual Result<std::vector<std::string>> compare(const Schema& writer, Policy policy) const = 0;
+
   const std::vector<Import> imports_;
 };
 

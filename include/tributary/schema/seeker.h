@@ -14,8 +14,15 @@ struct Composite {
   bool operator==(const Composite&) const { return false; }
 };
 
+// A number as JSON writes it, which is no integer of 64 bits and has more digits than a double keeps.
+struct LongNumber {
+  std::string_view text;
+  bool operator==(const LongNumber&) const = default;
+};
+
 // monostate: the field is missing or null. A text does not own the memory to which it refers.
-using FieldValue = std::variant<std::monostate, bool, int64_t, uint64_t, double, std::string_view, Composite>;
+using FieldValue =
+    std::variant<std::monostate, bool, int64_t, uint64_t, double, std::string_view, Composite, LongNumber>;
 
 class Seeker {
  public:

@@ -40,11 +40,15 @@ class Store {
     bool is_live = false;
   };
   std::vector<Subject> subjects(std::string_view prefix) const;
+  std::vector<std::string> contexts() const;  // those with subjects, without the default one
   bool is_linked(std::string_view context) const;
 
   // `scope` is a subject or a context. They return only what it has itself.
   std::optional<Config> config(std::string_view scope) const;
   std::optional<Mode> mode(std::string_view scope) const;
+  std::vector<std::string> scopes_with_mode() const;
+  // Returns the token with which the promotion was adopted, or an empty text (schema/adoption.h).
+  std::string adoption(std::string_view promotion) const;
 
   struct HighestId {
     int32_t id = 0;        // 0: there has been none
@@ -89,6 +93,7 @@ class Store {
   std::multimap<Place, Displaced> displaced_ GUARDED_BY(mutex_);
   std::map<std::string, Config, std::less<>> configs_ GUARDED_BY(mutex_);
   std::map<std::string, Mode, std::less<>> modes_ GUARDED_BY(mutex_);
+  std::map<std::string, std::string, std::less<>> adoptions_ GUARDED_BY(mutex_);
   std::map<int32_t, HighestId> highest_ids_ GUARDED_BY(mutex_);      // by range
   std::multimap<SchemaName, VersionPtr> rivals_ GUARDED_BY(mutex_);  // of a link that has brought an id twice
   std::map<Key, std::set<std::string>> spellings_ GUARDED_BY(mutex_);  // other than ours

@@ -4,8 +4,9 @@
 
 namespace tributary::schema {
 
-// Like parse(). But Confluent's registry also stores Avro with defaults that do not fit, and with names such
-// as my-db. Records with such a schema must be readable.
+// Like parse(). But other registries store more: Avro with defaults that do not fit or with names such as
+// my-db, Protobuf with unknown options, and JSON Schema with malformed keywords. Records with such a schema
+// must be readable.
 Result<SchemaPtr> parse_stored(Type type, std::string_view text, std::vector<Import> imports);
 
 }  // namespace tributary::schema

@@ -10,6 +10,8 @@ struct LetterOrigin {
   int32_t partition = 0;
   int32_t delivery_limit = 0;
   TimestampMs now = 0;
+  bool copies_records = false;
+  bool needs_keys = false;  // the topic of the letters is compacted
 };
 
 // What the log has of the failed records. A letter has the key, value and headers of a record that is among
@@ -20,8 +22,8 @@ struct Originals {
   size_t inflated_limit = 0;
 };
 
-// For a topic that finds the batch too large, there are smaller forms.
-enum class LetterForm : uint8_t { kMany, kOne, kOneBare };
+// For a topic that finds the batch too large, there are smaller forms. They are tried in this order.
+enum class LetterForm : uint8_t { kMany, kOne, kOneCompressed, kOneBare };
 
 struct Letters {
   std::vector<uint8_t> batch;

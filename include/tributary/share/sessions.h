@@ -2,6 +2,7 @@
 // the epoch of its next request. A session ends with its connection. No IO. One thread at a time.
 #pragma once
 #include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
 
@@ -22,6 +23,8 @@ struct Session {
   const std::string group;
   const Holder holder;
   std::atomic<bool> has_ended = false;  // any thread may read it
+  // The index of the partition that the next fetch asks first. Any thread may change it.
+  mutable std::atomic<size_t> turn = 0;
 };
 
 // A session, and its partitions at some moment.
@@ -34,14 +37,19 @@ class Sessions {
  public:
   using Connection = const void*;
   static constexpr size_t kMostPartitions = 100'000;  // of one session
+  // Of one session. A client can hear of a new topic before this broker does, and names a partition only
+  // once.
+  static constexpr size_t kMostUnknownPartitions = 2000;
+  static constexpr size_t kMostBytes = 64 << 20;  // for the names and partitions of all sessions
 
-  explicit Sessions(size_t most) : most_(most) {}
+  explicit Sessions(size_t most, size_t most_bytes = kMostBytes) : most_(most), most_bytes_(most_bytes) {}
 
   struct Step {
     std::string_view group, member;
     int32_t epoch = kOpeningEpoch;
     Connection connection = nullptr;
     PartitionIds added = {}, forgotten = {};
+    std::function<bool(const PartitionId&)> exists = nullptr;  // null: all do
   };
   struct Stepped {
     SessionState now;
@@ -52,6 +60,7 @@ class Sessions {
   // Ends the sessions whose last request came on this connection, and returns them.
   std::vector<SessionState> close_all_of(Connection connection);
   size_t size() const { return sessions_.size(); }
+  size_t bytes() const { return bytes_; }
 
  private:
   struct Entry {
@@ -64,7 +73,8 @@ class Sessions {
 
   SessionState end(Entries::iterator entry);
 
-  const size_t most_;
+  const size_t most_, most_bytes_;
+  size_t bytes_ = 0;
   uint64_t opened_ = 0;
   Entries sessions_;  // by group and member
 };

@@ -43,14 +43,22 @@ struct LogBatch {
 struct Wish {
   Holder holder{};
   int32_t records = 0;
-  int32_t batch_size = 0;  // cuts the acquired ranges, at the borders of batches
-  bool is_exact = false;   // otherwise the last batch is acquired whole (KIP-1206)
+  int32_t batch_size = 0;   // cuts the acquired ranges, at the borders of batches
+  bool is_exact = false;    // otherwise the last batch is acquired whole (KIP-1206)
+  bool has_others = false;  // the response has records of another partition already
 };
 
 struct Acquired {
   Offset first = 0, last = 0;
   int16_t deliveries = 0;
   bool operator==(const Acquired&) const = default;
+};
+
+struct Acquisition {
+  std::vector<Acquired> ranges;
+  // It has come to records that have failed several times. These get a response to themselves: if it has
+  // acquired them, the response is complete; otherwise they wait for the next one.
+  bool met_suspects = false;
 };
 
 // Records that wait for their dead letters.
@@ -71,8 +79,7 @@ class Window {
   std::optional<Offset> next_offset(const Terms& terms) const;
   // `batches` are what a read at `from` has found, which must not be above end(). Offsets between them are
   // archived, like those of void batches.
-  std::vector<Acquired> acquire(Offset from, std::span<const LogBatch> batches, const Wish& wish,
-                                const Terms& terms);
+  Acquisition acquire(Offset from, std::span<const LogBatch> batches, const Wish& wish, const Terms& terms);
   // The log no longer has the records from `first` to `last`. Those that a member holds stay with it.
   void skip(Offset first, Offset last);
 
@@ -113,7 +120,7 @@ class Window {
     }
     bool absorb(const Range& next);
   };
-  class Acquisition;
+  class Acquirer;
 
   size_t index_of(Offset offset) const;  // of the first range that does not end below it
   size_t split_at(Offset offset);

@@ -14,6 +14,7 @@
 #include "tributary/control/current_settings.h"
 #include "tributary/formats/row_places.h"
 #include "tributary/reports/archive.h"
+#include "tributary/schema/columns.h"
 
 namespace tributary::broker {
 
@@ -120,18 +121,20 @@ Result<Parts> tell_rows(ArchiveService& service, const std::string& question) {
   auto& items = rows.items;
   size_t count = 0;
   std::array<uint64_t, 2> before{};
-  const Status read = formats::read_row_places(file, kMostMemory, [&](const formats::RowPlace& row) {
-    if (spans.size() > kMostObjectsAsked) return;
-    auto& [first, last] = spans.try_emplace(row.partition, row.offset, row.offset).first->second;
-    first = std::min(first, row.offset);
-    last = std::max(last, row.offset);
-    if (row.partition != asked.partition || row.offset < asked.from || row.offset >= asked.until) return;
-    if (++count > kMostRows) return;
-    if (items.empty() || items.back().size() == kNumbersInItem) items.emplace_back();
-    const std::array now{static_cast<uint64_t>(row.offset), static_cast<uint64_t>(row.timestamp)};
-    for (size_t i = 0; i < now.size(); ++i) items.back().push_back(static_cast<int64_t>(now[i] - before[i]));
-    before = now;
-  });
+  const Status read =
+      formats::read_row_places(file, kMostMemory, schema::read_file_head, [&](const formats::RowPlace& row) {
+        if (spans.size() > kMostObjectsAsked) return;
+        auto& [first, last] = spans.try_emplace(row.partition, row.offset, row.offset).first->second;
+        first = std::min(first, row.offset);
+        last = std::max(last, row.offset);
+        if (row.partition != asked.partition || row.offset < asked.from || row.offset >= asked.until) return;
+        if (++count > kMostRows) return;
+        if (items.empty() || items.back().size() == kNumbersInItem) items.emplace_back();
+        const std::array now{static_cast<uint64_t>(row.offset), static_cast<uint64_t>(row.timestamp)};
+        for (size_t i = 0; i < now.size(); ++i)
+          items.back().push_back(static_cast<int64_t>(now[i] - before[i]));
+        before = now;
+      });
   const bool is_too_much = spans.size() > kMostObjectsAsked || count > kMostRows;
   if (!read || is_too_much)
     return in_parts(

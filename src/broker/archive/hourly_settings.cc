@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "tributary/config/load.h"
+#include "tributary/schema/columns.h"
 
 namespace tributary::broker {
 
@@ -54,7 +55,7 @@ Result<std::optional<formats::ValueSchema>> read_value_schema(const std::string&
     return fail(Errc::kIo, fmt::format("cannot look for {}: {}; check tributary.archive.hourly.schema.dir",
                                        path, error.message()));
   TRIBUTARY_ASSIGN(const std::string bytes, config::real_surroundings().read_file(path));
-  const Status usable = formats::ValueSchema::read(bytes).and_then([&](formats::ValueSchema schema) {
+  const Status usable = schema::read_schema_file(bytes).and_then([&](formats::ValueSchema schema) {
     options.values = std::move(schema);
     return archive::check_schema(options);
   });

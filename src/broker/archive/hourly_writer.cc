@@ -9,6 +9,8 @@
 #include "archive/hourly_settings.h"
 #include "shard/ask_shard.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/name_patterns.h"
+#include "tributary/base/text.h"
 
 namespace tributary::broker {
 
@@ -63,6 +65,10 @@ Status HourlyWriter::open(const config::Values& values) {
       2 * values.get_long("tributary.archive.interval.ms")});
   target.schema_of = [directory = values.get_string("tributary.archive.hourly.schema.dir"), options](
                          const std::string& topic) { return read_value_schema(directory, topic, options); };
+  TRIBUTARY_ASSIGN(NamePatterns stable,
+                   NamePatterns::compile(values.get_list("tributary.archive.hourly.stable.columns")));
+  target.wants_stable_columns = [patterns = std::make_shared<NamePatterns>(std::move(stable))](
+                                    const std::string& topic) { return patterns->match(topic); };
   target.on_files = [this](const archive::HourlyFiles& made) {
     files_.add(made.files.size());
     unparsed_.add(made.unparsed);
@@ -71,7 +77,8 @@ Status HourlyWriter::open(const config::Values& values) {
     service_.problems.note_gap(address, gap, consequence);
   };
   target.on_untyped = [](const archive::PartitionAddress& address, std::string_view why) {
-    spdlog::warn("{}-{}: in the hourly files, {}", address.topic, address.partition, why);
+    spdlog::warn("{}-{}: in the hourly files, {}", address.topic, address.partition,
+                 printable(std::string(why)));
   };
   const int threads = values.get_int("tributary.archive.hourly.threads");
   most_retries_ = std::max(threads / 2, 1);

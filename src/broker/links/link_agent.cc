@@ -4,6 +4,7 @@
 #include "shard/shard.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/control/current_settings.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::broker {
 
@@ -14,6 +15,17 @@ constexpr std::chrono::milliseconds kPlanAfter{50};
 std::shared_ptr<LinkThrottle> throttle_of(const link::LinkDefinition& link) {
   if (link.max_bytes_per_second == 0) return nullptr;
   return std::make_shared<LinkThrottle>(static_cast<double>(link.max_bytes_per_second));
+}
+
+SourceSchemas::LinkedTopics linked_schema_topics(const link::SourceCatalog& source,
+                                                 std::span<const link::ChosenTopic> chosen) {
+  SourceSchemas::LinkedTopics topics;
+  for (auto at = source.topics.lower_bound(wire::kLinkedSchemasPrefix);
+       at != source.topics.end() && at->first.starts_with(wire::kLinkedSchemasPrefix); ++at)
+    topics[at->first] = "";
+  for (const link::ChosenTopic& one : chosen)
+    if (topics.contains(one.topic)) topics[one.topic] = one.into;
+  return topics;
 }
 
 std::vector<std::shared_ptr<const link::GatherFlow>> compile(const link::LinkDefinition& link) {
@@ -175,6 +187,7 @@ void LinkAgent::share_out(link::Plan& plan) {
   brokers.reserve(source.brokers.size());
   for (const auto& [id, broker] : source.brokers) brokers.push_back({broker.host, broker.port});
   source_schemas_->set_brokers(std::move(brokers));
+  source_schemas_->set_linked_topics(linked_schema_topics(source, source_.topics()));
   if (!targets_ || *targets_ != plan.targets)
     targets_ = std::make_shared<const LinkWork::Targets>(std::move(plan.targets));
   std::vector<LinkWork> parts(work_.size(), LinkWork{link_,

@@ -125,7 +125,9 @@ reports::LinkPartition to_told(const CopyReport& copy) {
           .dropped = copy.scanned - copy.kept,
           .bytes = copy.bytes,
           .lost = static_cast<int64_t>(copy.lost_offsets),
-          .fork = copy.fork};
+          .fork = copy.fork,
+          .unparsable = static_cast<int64_t>(copy.unparsable),
+          .unparsable_example = copy.unparsable_example};
 }
 
 reports::LinkReturn to_told(const std::string& topic, Result<link::MirrorTopic> offered) {
@@ -238,6 +240,9 @@ void show_flow_counts(MetricSink& sink, const FlowName& name, const FlowCounts& 
   count("tributary_link_records_kept_total", "Records written to this cluster.", counts.kept);
   count("tributary_link_records_dropped_total", "Records that a filter dropped.",
         counts.scanned - counts.kept);
+  count("tributary_link_records_unparsable_total",
+        "Records whose value a filter could not read. The flow's `unparsable` says what became of them.",
+        counts.unparsable);
   count("tributary_link_bytes_total", "Bytes fetched from the source.", counts.bytes);
   count("tributary_link_lost_offsets_total", "Offsets that the source deleted before they were copied.",
         counts.lost);

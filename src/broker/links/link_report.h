@@ -36,6 +36,8 @@ struct CopyReport {
   int64_t lag_ms = 0;
   std::optional<Offset> fork;                                   // as in reports::LinkPartition
   uint64_t scanned = 0, kept = 0, bytes = 0, lost_offsets = 0;  // since it is led here
+  uint64_t unparsable = 0;                                      // the same
+  std::string unparsable_example;
 
   // -1: unknown. The last end that the source has told proves a lag, but only a source that still answers
   // proves that there is none.
@@ -48,13 +50,14 @@ struct CopyReport {
 
 // What a flow has copied into a topic since this broker started.
 struct FlowCounts {
-  uint64_t scanned = 0, kept = 0, bytes = 0, lost = 0;
+  uint64_t scanned = 0, kept = 0, bytes = 0, lost = 0, unparsable = 0;
 
   void add(const FlowCounts& other) {
     scanned += other.scanned;
     kept += other.kept;
     bytes += other.bytes;
     lost += other.lost;
+    unparsable += other.unparsable;
   }
 };
 using FlowName = std::tuple<std::string, std::string, std::string>;  // link, flow and topic

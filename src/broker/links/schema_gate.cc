@@ -54,7 +54,7 @@ std::optional<schema::SchemaName> SchemaGate::missing_for(const wire::BatchView&
 bool SchemaGate::is_settled(const schema::SchemaName& name, Offset offset) {
   if (settled_.contains(name)) return true;
   if (!source_schemas_->has_arrived(name) &&
-      (offset >= checked_until_ || source_schemas_->is_at_source(name)))
+      (offset >= checked_until_ || source_schemas_->is_on_its_way(name)))
     return false;
   if (settled_.size() == kMostSettled) settled_.clear();
   settled_.insert(name);

@@ -298,6 +298,8 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
   report.kept = (copy.mirror ? copy.mirrored.records : copy.gathered.kept).value();
   report.bytes = (copy.mirror ? copy.mirrored.bytes : copy.gathered.bytes).value();
   report.lost_offsets = (copy.mirror ? copy.mirrored.lost_offsets : copy.gathered.lost_offsets).value();
+  report.unparsable = copy.gathered.unparsable.value();
+  if (copy.source != nullptr) report.unparsable_example = copy.source->unparsable_example();
   const link::SourceTarget* target = copy.target();
   report.state = target == nullptr ? "init"
                  : copy.mirror     ? name_of(copy.mirror->state())
@@ -360,7 +362,7 @@ void ShardLink::add_counts(const Copy& copy, CountsByFlow& counts) const {
   sum.add({mirrored.records.value(), mirrored.records.value(), mirrored.bytes.value(),
            mirrored.lost_offsets.value()});
   sum.add({gathered.scanned.value(), gathered.kept.value(), gathered.bytes.value(),
-           gathered.lost_offsets.value()});
+           gathered.lost_offsets.value(), gathered.unparsable.value()});
 }
 
 void ShardLink::add_counts(CountsByFlow& counts) const {

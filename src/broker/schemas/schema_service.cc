@@ -2,7 +2,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include "schemas/topic_origins.h"
 #include "tributary/config/resolve.h"
+#include "tributary/link/plan.h"
 #include "tributary/registry/registry.h"
 #include "tributary/wire/schema_topics.h"
 
@@ -29,12 +31,28 @@ std::vector<registry::SchemaTopic> schema_topics_in(const control::Image& image)
   return topics;
 }
 
+// See TopicOrigins::contexts.
+std::map<std::string, std::string> contexts_of(const std::vector<registry::SchemaTopic>& topics,
+                                               const control::ConfigMap* defaults) {
+  std::map<std::string, std::string> contexts;
+  for (const registry::SchemaTopic& topic : topics) {
+    if (topic.name == wire::kSchemasTopic) continue;
+    const std::string name = topic.name.substr(wire::kLinkedSchemasPrefix.size());
+    const std::string key = std::string(link::kLinkedConfigPrefix) + name;
+    contexts[name] = defaults != nullptr && defaults->contains(key) ? defaults->find(key)->second : "";
+  }
+  return contexts;
+}
+
 }  // namespace
 
 class SchemaService::Host final : public registry::Host {
  public:
   explicit Host(SchemaService& service)
-      : node_(service.node), hold_(service.hold_), registry(*this, site(), replicas_of_schemas(node_)) {}
+      : service_(service),
+        node_(service.node),
+        hold_(service.hold_),
+        registry(*this, site(), replicas_of_schemas(node_)) {}
   ~Host() override { registry.follower.stop(); }
 
   Result<client::ClusterOptions> cluster() const override {
@@ -53,7 +71,7 @@ class SchemaService::Host final : public registry::Host {
     if (std::string held = hold_(); !held.empty()) return "the schemas may have to be restored: " + held;
     const Lock lock(mutex_);
     for (const registry::SchemaTopic& topic : topics_) {
-      if (const link::MirrorTopic* mirror = mirrors_->find(topic.name);
+      if (const link::MirrorTopic* mirror = origins_.mirrors->find(topic.name);
           mirror != nullptr && mirror->is_restoring())
         return fmt::format("the topic {} is being restored", topic.name);
     }
@@ -70,8 +88,12 @@ class SchemaService::Host final : public registry::Host {
     const std::string overlap = store.totals().overlap;
     warn_if(!overlap.empty(), "schema_ids_overlap",
             overlap +
-                ", so such records cannot be decoded in a gathered topic; give each cluster its own "
+                ", so such records cannot be decoded in a gathered topic, and a client that asks for an id "
+                "without a subject may get the wrong schema; give each cluster its own "
                 "schema.registry.id.range");
+    if (!registry.has_unadopted()) node_.problems.clear("schemas_not_adopted");
+    if (outcome && registry.is_adoption_due() && !is_adopting_.exchange(true))
+      service_.calls.add([this] { adopt(); });
     if (skipped_records.exchange(skipped.count) == 0 && skipped.count > 0)
       spdlog::warn("the schema registry skips records that it cannot read, the first {}", skipped.first);
   }
@@ -89,34 +111,42 @@ class SchemaService::Host final : public registry::Host {
     const control::ImagePtr before = std::exchange(image_, image);
     const Lock lock(mutex_);
     // Revisions share what did not change.
-    if (defaults_of(before) != defaults_of(image))
-      mirrors_ = link::MirrorTopics::read(defaults_of(image), *mirrors_);
-    if (std::exchange(topics_, topics) != topics) registry.follower.refresh({});
+    const bool has_new_topics = std::exchange(topics_, topics) != topics;
+    if (!has_new_topics && defaults_of(before) == defaults_of(image)) return;
+    origins_.mirrors = link::MirrorTopics::read(defaults_of(image), *origins_.mirrors);
+    origins_.contexts = contexts_of(topics, defaults_of(image));
+    registry.set_promotions(origins_.promotions());
+    if (has_new_topics || registry.is_adoption_due()) registry.follower.refresh({});
   }
 
   void set_gathered(std::map<std::string, link::GatheredTopics> topics) {
     const Lock lock(mutex_);
-    gathered_ = std::move(topics);
+    origins_.gathered = std::make_shared<const TopicOrigins::Gathered>(std::move(topics));
+    registry.set_promotions(origins_.promotions());
   }
 
  private:
   schema::Site site() {
     return {node_.cluster_id, TRIBUTARY_VERSION, node_.values->get_int("schema.registry.id.range"),
-            [this](std::string_view topic) { return origins_of(topic); }};
+            [this](std::string_view topic) { return origins_of(topic); },
+            std::stoi(node_.values->get_string("schema.registry.incompatible.error.code"))};
   }
 
   std::vector<schema::Origin> origins_of(std::string_view topic) const {
     const Lock lock(mutex_);
-    std::vector<schema::Origin> origins;
-    const link::MirrorTopic* mirror = mirrors_->find(topic);
-    if (mirror != nullptr && mirror->link != link::kArchiveLink)
-      origins.push_back({mirror->link, mirror->topic});
-    if (!origins.empty() && mirror->state != link::MirrorTopicState::kPromoted) return origins;
-    for (const auto& [link, topics] : gathered_) {
-      if (topics.contains(topic)) origins.push_back({link, ""});
-    }
-    if (!origins.empty()) origins.emplace_back();  // clients may write, too
-    return origins;
+    return origins_.of(topic);
+  }
+
+  void adopt() {
+    const Status adopted = service_.is_stopping() ? Status() : registry.adopt();
+    const auto now = std::chrono::steady_clock::now();
+    const bool has_failed = !adopted && why_incomplete().empty();
+    if (!has_failed || !unadopted_since_) unadopted_since_ = has_failed ? std::optional(now) : std::nullopt;
+    warn_if(has_failed && now - *unadopted_since_ >= kUnreadableFor, "schemas_not_adopted",
+            adopted ? ""
+                    : "the subjects of promoted or restored topics are still read-only copies: " +
+                          adopted.error().message);
+    is_adopting_ = false;
   }
 
   void warn_if(bool applies, const std::string& kind, std::string text) {
@@ -124,16 +154,17 @@ class SchemaService::Host final : public registry::Host {
             : node_.problems.clear(kind);
   }
 
+  SchemaService& service_;
   Node& node_;
   const std::function<std::string()>& hold_;
   mutable Mutex mutex_;
   std::string address_ GUARDED_BY(mutex_);
   std::vector<registry::SchemaTopic> topics_ GUARDED_BY(mutex_);
-  std::shared_ptr<const link::MirrorTopics> mirrors_ GUARDED_BY(mutex_) =
-      std::make_shared<const link::MirrorTopics>();
-  std::map<std::string, link::GatheredTopics> gathered_ GUARDED_BY(mutex_);
-  std::optional<std::chrono::steady_clock::time_point> failing_since_;  // of the follower's thread
-  control::ImagePtr image_;                                             // of the caller of follow()
+  TopicOrigins origins_ GUARDED_BY(mutex_) = {node_.cluster_id};
+  std::atomic<bool> is_adopting_ = false;
+  std::optional<std::chrono::steady_clock::time_point> unadopted_since_;  // of who has set is_adopting_
+  std::optional<std::chrono::steady_clock::time_point> failing_since_;    // of the follower's thread
+  control::ImagePtr image_;                                               // of the caller of follow()
 
  public:
   std::atomic<uint64_t> skipped_records = 0;

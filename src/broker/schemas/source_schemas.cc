@@ -16,16 +16,17 @@ namespace {
 constexpr std::chrono::seconds kSourceSchemasTimeout{5};
 // A batch passes only when all its ids are known at once. So replies expire together, after a quiet time.
 constexpr std::chrono::minutes kRepliesLast{1};
-constexpr size_t kMostReplies = 100'000, kMostWanted = 100;
-constexpr std::string_view kSchemasDenied = "link_schemas_denied";
+constexpr size_t kMostReplies = 100'000, kMostWanted = 100, kMostMissedKeys = 16;
+constexpr std::string_view kSchemasDenied = "link_schemas_denied",
+                           kSchemasLeftBehind = "link_schemas_left_behind";
 
 // A login may describe the topic, and yet not read it. Old brokers do not tell.
-Result<bool> is_denied_schemas(client::Cluster& source) {
+Result<bool> is_denied_schemas(client::Cluster& source, std::string_view name) {
   constexpr int32_t kNotTold = INT32_MIN, kRead = 1 << static_cast<int>(security::AclOperation::kRead);
   wire::MetadataRequest request;
   request.allow_auto_topic_creation = false;
   request.include_topic_authorized_operations = true;
-  request.topics.emplace().emplace_back().name = wire::kSchemasTopic;
+  request.topics.emplace().emplace_back().name = name;
   TRIBUTARY_ASSIGN(const auto answer, source.ask<wire::MetadataResponse>(client::kAnyBroker, request));
   return std::ranges::any_of(answer->topics, [](const auto& topic) {
     const int32_t allowed = topic.topic_authorized_operations;
@@ -34,18 +35,22 @@ Result<bool> is_denied_schemas(client::Cluster& source) {
   });
 }
 
-// Returns _schemas, or nothing if the source has none.
-Result<std::vector<registry::SchemaTopic>> schema_topics_of(client::Cluster& source) {
-  const std::string name(wire::kSchemasTopic);
+// Adds the topic, unless the source does not have it.
+Status add_schema_topic(client::Cluster& source, const std::string& name,
+                        std::vector<registry::SchemaTopic>& topics) {
   TRIBUTARY_ASSIGN(const client::Metadata metadata, source.metadata(std::vector{name}));
   const client::TopicInfo* topic = metadata.find(name);
-  std::vector<registry::SchemaTopic> topics;
-  if (topic == nullptr || topic->error == wire::ErrorCode::kUnknownTopicOrPartition) return topics;
+  if (topic == nullptr || topic->error == wire::ErrorCode::kUnknownTopicOrPartition) return {};
   const client::PartitionInfo* first = topic->find(0);
   if (first == nullptr)
-    return fail(Errc::kIo, "the source does not describe _schemas: " + client::describe(topic->error, ""));
+    return fail(Errc::kIo,
+                fmt::format("the source does not describe {}: {}", name, client::describe(topic->error, "")));
   topics.push_back({name, topic->id, first->leader, topic->id.is_zero() ? -1 : first->epoch});
-  return topics;
+  return {};
+}
+
+std::string copy_named(std::string_view link) {
+  return fmt::format("{}{}", wire::kLinkedSchemasPrefix, link);
 }
 
 }  // namespace
@@ -68,14 +73,23 @@ SourceSchemas::SourceSchemas(SchemaService& service, const link::LinkDefinition&
                       .security = security};
 }
 
-SourceSchemas::~SourceSchemas() { service_.node.problems.clear(kSchemasDenied, link_); }
+SourceSchemas::~SourceSchemas() {
+  service_.node.problems.clear(kSchemasDenied, link_);
+  service_.node.problems.clear(kSchemasLeftBehind, link_);
+}
+
+void SourceSchemas::set_linked_topics(LinkedTopics topics) {
+  const Lock lock(mutex_);
+  linked_topics_ = std::move(topics);
+}
 
 void SourceSchemas::set_brokers(std::vector<client::Address> brokers) {
   const Lock lock(mutex_);
   brokers_ = std::move(brokers);
 }
 
-// Keys are not looked up, because each number would look like another id.
+// Keys in binary can each look like another id. So a subject's keys are looked up only until many in a row
+// were none.
 Result<schema::SchemaPtr> SourceSchemas::find(const schema::SchemaName& name, std::string_view subject) {
   if (is_copied_) {
     auto copied = service_.registry()->known().find(name, schema::linked_subject(link_, subject));
@@ -84,13 +98,15 @@ Result<schema::SchemaPtr> SourceSchemas::find(const schema::SchemaName& name, st
   const auto unknown = [&] {
     return fail(Errc::kNotFound, fmt::format("Schema {} not found", schema::to_text(name)));
   };
-  if (subject.ends_with("-key")) return unknown();
+  const bool is_key = subject.ends_with("-key");
+  if (is_key && (is_copied_ || name == schema::SchemaName(0))) return unknown();
   Wanted wanted{name, subject};
   Lock lock(mutex_);
   const bool is_old = Clock::now() - found_at_ >= kRepliesLast, has_no_registry = has_no_registry_;
   const auto known = found_.find(wanted);
   if (known != found_.end() && (known->second || !is_old)) return known->second;
   if (has_no_registry && !is_old) return unknown();
+  if (is_key && misses_[wanted.second] >= kMostMissedKeys) return unknown();
   if (wanted_.size() < kMostWanted) wanted_.insert(std::move(wanted));
   lock.unlock();
   begin_work();
@@ -98,13 +114,37 @@ Result<schema::SchemaPtr> SourceSchemas::find(const schema::SchemaName& name, st
 }
 
 bool SourceSchemas::has_arrived(const schema::SchemaName& name) const {
-  return std::ranges::count(service_.registry()->follower.state().store->in_each_context(name), link_,
-                            &schema::Version::link) > 0;
+  const auto versions = service_.registry()->follower.state().store->in_each_context(name);
+  const Lock lock(mutex_);
+  return std::ranges::any_of(versions, [&](const schema::VersionPtr& version) REQUIRES(mutex_) {
+    return version->link == link_ ||
+           std::ranges::count(linked_topics_ | std::views::values, copy_named(version->link)) > 0;
+  });
 }
 
-bool SourceSchemas::is_at_source(const schema::SchemaName& name) const {
-  const Lock lock(mutex_);
-  return store_ && !store_->in_each_context(name).empty();
+// An empty name stands for the source's own schemas.
+bool SourceSchemas::is_copied(const std::string& link_there) const {
+  const auto topic = linked_topics_.find(copy_named(link_there));
+  return link_there.empty() ||
+         (topic != linked_topics_.end() && topic->second.starts_with(wire::kLinkedSchemasPrefix));
+}
+
+bool SourceSchemas::is_on_its_way(const schema::SchemaName& name) const {
+  Lock lock(mutex_);
+  const auto there = store_ ? store_->in_each_context(name) : std::vector<schema::VersionPtr>();
+  for (const schema::VersionPtr& version : there)
+    if (is_copied(version->link)) return true;
+  lock.unlock();
+  if (there.empty() || !service_.registry()->follower.state().store->in_each_context(name).empty())
+    return false;
+  service_.node.problems.raise(
+      {std::string(kSchemasLeftBehind), link_,
+       fmt::format(
+           "link {} copies records with the schema {}, which its source has from another cluster, so they "
+           "cannot be decoded here; add a flow that gathers the topic {}",
+           link_, schema::to_text(name), copy_named(there.front()->link)),
+       HealthProblem::Severity::kWarning});
+  return false;
 }
 
 // A read that is under way may have missed something. The caller asks again until it has its answer.
@@ -178,8 +218,10 @@ Status SourceSchemas::look_up(const Wanted& wanted) {
   if (!found && !schema::is_verdict(found.error())) return tl::unexpected(found.error());
   const Lock lock(mutex_);
   if (found_.size() >= kMostReplies) found_.clear();
+  if (misses_.size() >= kMostReplies) misses_.clear();
   if (Clock::now() - found_at_ >= kRepliesLast)
     std::erase_if(found_, [](const auto& reply) { return !reply.second; });
+  if (!found_.contains(wanted)) misses_[wanted.second] = found ? 0 : misses_[wanted.second] + 1;
   found_.insert_or_assign(wanted, std::move(found));
   found_at_ = Clock::now();
   has_no_registry_ = has_none_there && here == nullptr;
@@ -194,21 +236,30 @@ Status SourceSchemas::read_here() {
 
 Status SourceSchemas::read_source() {
   if (service_.is_stopping()) return fail(Errc::kCancelled, "the broker is stopping");
-  TRIBUTARY_ASSIGN(const bool is_denied, is_denied_schemas(*source_->cluster));
+  std::vector<std::string> names = {std::string(wire::kSchemasTopic)};
+  Lock lock(mutex_);
+  for (const auto& [name, into] : linked_topics_) names.push_back(name);
+  const LinkedTopics linked = linked_topics_;
+  lock.unlock();
   std::vector<registry::SchemaTopic> topics;
-  if (is_denied) {
+  std::string denied;
+  for (const std::string& name : names) {
+    TRIBUTARY_ASSIGN(const bool is_denied, is_denied_schemas(*source_->cluster, name));
+    if (!is_denied) TRIBUTARY_TRY(add_schema_topic(*source_->cluster, name, topics));
+    if (is_denied && denied.empty() && (!linked.contains(name) || !linked.at(name).empty())) denied = name;
+  }
+  if (denied.empty()) {
+    service_.node.problems.clear(kSchemasDenied, link_);
+  } else {
     service_.node.problems.raise({std::string(kSchemasDenied), link_,
                                   fmt::format("link {} copies records with schema ids, but not their "
                                               "schemas; grant its user READ on the source's "
-                                              "topic _schemas, or set the link's field schemas to false",
-                                              link_),
+                                              "topic {}, or set the link's field schemas to false",
+                                              link_, denied),
                                   HealthProblem::Severity::kWarning});
-  } else {
-    service_.node.problems.clear(kSchemasDenied, link_);
-    TRIBUTARY_ASSIGN(topics, schema_topics_of(*source_->cluster));
   }
   if (!source_->loader) source_->loader.emplace();
-  const Status read = source_->loader->catch_up(*source_->cluster, topics).own;
+  const Status read = source_->loader->catch_up(*source_->cluster, topics).all;
   service_.registry()->follower.refresh({});  // the link has had time to copy meanwhile
   return read ? read : fail(read.error().code, "at the source, " + read.error().message);
 }

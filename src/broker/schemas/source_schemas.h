@@ -23,6 +23,10 @@ class SourceSchemas final : public schema::Catalog, public std::enable_shared_fr
   SourceSchemas(SchemaService& service, const link::LinkDefinition& link, const client::Security& security);
   ~SourceSchemas() override;
   void set_brokers(std::vector<client::Address> brokers);  // beside the link's bootstrap
+  // The source's copies of other clusters' schemas, each with the topic that this link copies it into, if
+  // any.
+  using LinkedTopics = std::map<std::string, std::string>;
+  void set_linked_topics(LinkedTopics topics);
 
   // `subject` is that of the source. Fails with kBusy until the source has replied.
   Result<schema::SchemaPtr> find(const schema::SchemaName& name, std::string_view subject) override;
@@ -32,7 +36,8 @@ class SourceSchemas final : public schema::Catalog, public std::enable_shared_fr
   // Has the schemas of both clusters read again. Returns a number for is_answered().
   uint64_t ask();
   bool is_answered(uint64_t question) const;
-  bool is_at_source(const schema::SchemaName& name) const;  // as of the last answer
+  // As of the last answer. Reports a schema that the source has, but that this link does not copy.
+  bool is_on_its_way(const schema::SchemaName& name) const;
   std::string waiting_for(const schema::SchemaName& name) const;
 
  private:
@@ -44,6 +49,7 @@ class SourceSchemas final : public schema::Catalog, public std::enable_shared_fr
   void work();
   Status read_here();
   Status read_source();
+  bool is_copied(const std::string& link_there) const REQUIRES(mutex_);
   Status look_up(const Wanted& wanted);
 
   SchemaService& service_;
@@ -52,12 +58,14 @@ class SourceSchemas final : public schema::Catalog, public std::enable_shared_fr
   const std::unique_ptr<Source> source_;  // for one task at a time
   mutable Mutex mutex_;
   std::vector<client::Address> brokers_ GUARDED_BY(mutex_);
+  LinkedTopics linked_topics_ GUARDED_BY(mutex_);
   bool is_busy_ GUARDED_BY(mutex_) = false;
   std::string fault_ GUARDED_BY(mutex_);  // of the last task
   uint64_t asked_ GUARDED_BY(mutex_) = 0, begun_ GUARDED_BY(mutex_) = 0, answered_ GUARDED_BY(mutex_) = 0;
   std::shared_ptr<const schema::Store> store_ GUARDED_BY(mutex_);
   std::set<Wanted> wanted_ GUARDED_BY(mutex_);
   std::map<Wanted, Result<schema::SchemaPtr>> found_ GUARDED_BY(mutex_);
+  std::map<std::string, size_t> misses_ GUARDED_BY(mutex_);  // by subject: ids in a row that were not found
   Clock::time_point found_at_ GUARDED_BY(mutex_);
   bool has_no_registry_ GUARDED_BY(mutex_) = false;  // neither cluster
 };

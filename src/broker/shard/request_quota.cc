@@ -61,6 +61,16 @@ void RequestQuota::charge_scan(size_t bytes) {
   if (applies()) pause(quotas_->fetch.take(bytes, now_ms()));
 }
 
+void RequestQuota::charge_next_fetch(size_t bytes) {
+  if (applies()) quotas_->fetch.take(bytes, now_ms());
+}
+
+bool RequestQuota::pause_for_debt(int64_t longest_ms) {
+  const int64_t ms = applies() ? quotas_->fetch.try_take(0, now_ms()) : 0;
+  pause(std::min(ms, longest_ms));
+  return ms > 0;
+}
+
 // One sample's worth keeps the pauses short. After a pause, more than the reserved bytes would need another.
 size_t RequestQuota::largest_fetch() const {
   if (!applies() || !quotas_->fetch.quota.meter) return SIZE_MAX;

@@ -23,6 +23,10 @@ class RequestQuota {
   // Returns false if the records must be left out of the response. They are not charged then.
   bool try_charge_fetch(size_t bytes);
   void charge_scan(size_t bytes);  // records that a filter has read, whether they are sent or not
+  // For records that are locked while they are out: the pause comes with the next fetch, by pause_for_debt().
+  void charge_next_fetch(size_t bytes);
+  // Returns false if the client owes nothing. Otherwise it pauses, but no longer than this.
+  bool pause_for_debt(int64_t longest_ms);
   size_t largest_fetch() const;
   void charge_time(int64_t ns);
   // Returns throttle_time_ms for the response, which is at least the controller's pause.

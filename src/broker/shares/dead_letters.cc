@@ -71,7 +71,9 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
     if (!topic) return give_up("its topic has been deleted");
     const size_t index = static_cast<size_t>(key_.partition) % topic->partitions.size();
     share::Letters letters = share::write_letters(
-        {key_.group, source_, key_.partition, settings_.delivery_limit, shard_.node().clock.wall_ms()},
+        {key_.group, source_, key_.partition, settings_.delivery_limit, shard_.node().clock.wall_ms(),
+         settings_.copies_records,
+         control::needs_keys(*shard_.image(), shard_.values(), shard_.node().node_id, topic->name)},
         failed_, {records_.bytes, copied_until_, inflated_limit_}, form_);
     LetterBatch::Letters item{
         topic->name, static_cast<int32_t>(index), std::move(letters.batch),
@@ -82,12 +84,18 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
 
   void sent(wire::ErrorCode error, const std::string& why, const std::vector<share::Failed>& written) {
     if (error == wire::ErrorCode::kMessageTooLarge && form_ != share::LetterForm::kOneBare) {
-      form_ = form_ == share::LetterForm::kMany ? share::LetterForm::kOne : share::LetterForm::kOneBare;
+      form_ = static_cast<share::LetterForm>(static_cast<int>(form_) + 1);
       return send();
     }
     if (error != wire::ErrorCode::kNone)
       return give_up(fmt::format("{} answers {}{}{}", settings_.dead_letter_topic, wire::error_name(error),
                                  why.empty() ? "" : ": ", why));
+    if (form_ == share::LetterForm::kOneBare && shard_.node().storage_log.allow(shard_.now_ns()))
+      spdlog::warn(
+          "the dead letter for offset {} of {}-{} has no key and no value, because the record is too large "
+          "for "
+          "the max.message.bytes of {}",
+          written.front().first, source_, key_.partition, settings_.dead_letter_topic);
     for (const share::Failed& some : written)
       shard_.shares().probe().dead_letters.add_unshared(static_cast<uint64_t>(some.last - some.first) + 1);
     done_(written);

@@ -50,7 +50,9 @@ void SharePartition::acquire(const ShareRecords& records, const share::Wish& wis
   bytes_per_offset_ =
       records.bytes.size() / static_cast<size_t>(batches.back().last - batches.front().first + 1) + 1;
   const Offset end_before = window_->end();
-  taken.acquired = window_->acquire(records.from, batches, wish, now);
+  share::Acquisition acquisition = window_->acquire(records.from, batches, wish, now);
+  taken.acquired = std::move(acquisition.ranges);
+  taken.met_suspects = acquisition.met_suspects;
   const bool has_locks = !taken.acquired.empty();
   for (const share::Acquired& some : taken.acquired)
     owner_.probe().acquired.add_unshared(static_cast<uint64_t>(some.last - some.first) + 1);

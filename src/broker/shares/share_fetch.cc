@@ -107,7 +107,6 @@ tl::expected<share::SessionState, share::Refusal> step_session(Request& request,
   return std::move(stepped->now);
 }
 
-// The order of the partitions turns with the epoch, so that none starves.
 void run_share_operation(RequestPtr request, const share::SessionState& state, ShareItems items,
                          int32_t epoch, ShareOperation::Limits limits, ShareOperation::Respond respond) {
   const bool fetches = limits.wish.records > 0 && epoch != share::kClosingEpoch;
@@ -121,7 +120,7 @@ void run_share_operation(RequestPtr request, const share::SessionState& state, S
   if (!fetches || state.partitions.empty()) limits.wait = {};
   limits.wish.holder = state.session->holder;
   std::make_shared<ShareOperation>(std::move(request), state.session, std::move(all), limits, respond)
-      ->start(static_cast<size_t>(std::max(epoch, 0)));
+      ->start();
 }
 
 // Adds a partition to a response, with the new leader if `error` calls for it.
@@ -175,8 +174,7 @@ void respond_to_share_fetch(Request& request, const share::Session& session,
   auto& budget = request.node().network.response_memory;
   budget.take_anyway(kept);
   held->memory = net::MemoryShare(budget, kept);
-  // The records are locked, so they are sent even if the client is above its quota.
-  request.quota().charge_scan(sent);
+  request.quota().charge_next_fetch(sent);
   request.respond(response, {held});
 }
 
@@ -215,7 +213,15 @@ void refuse_after_wait(const RequestPtr& request, const share::Refusal& refusal,
       wait, [request, refusal, timer] { request->refuse(refusal.code, refusal.message); });
 }
 
+// A member above its quota gets no records, and short pauses. It must be able to acknowledge the records that
+// it holds before their locks end.
 ShareOperation::Limits limits_of(Request& request, const wire::ShareFetchRequest& message) {
+  constexpr int64_t kLongestPauseMs = 1000, kPausesPerLock = 10;
+  if (request.quota().applies() && message.max_records > 0) {
+    const int64_t lock_ms = request.shard().shares().settings(*message.group_id).lock_ms;
+    if (request.quota().pause_for_debt(std::clamp<int64_t>(lock_ms / kPausesPerLock, 1, kLongestPauseMs)))
+      return {};
+  }
   const size_t most_bytes =
       std::min({static_cast<size_t>(std::max(message.max_bytes, 0)), request.quota().largest_fetch(),
                 request.node().network.limits.fetch_max_bytes});
@@ -242,6 +248,10 @@ void share_fetch(RequestPtr request, const wire::ShareFetchRequest& message) {
     }
   }
   for (const auto& [id, item] : items) (item.is_forgotten ? step.forgotten : step.added).push_back(id);
+  step.exists = [&image = *request->shard().image()](const share::PartitionId& id) {
+    const control::TopicPtr topic = image.find_topic(id.topic);
+    return topic && id.index >= 0 && id.index < std::ssize(topic->partitions);
+  };
   const ShareOperation::Limits limits = limits_of(*request, message);
   const auto state = step_session(*request, std::move(step));
   if (!state) {

@@ -10,15 +10,16 @@ ShareOperation::ShareOperation(RequestPtr request, std::shared_ptr<const share::
       request_(std::move(request)),
       session_(std::move(session)),
       respond_(respond),
+      first_(session_->turn),
       items_(std::move(items)),
       left_(limits) {}
 
-void ShareOperation::start(size_t first) {
+void ShareOperation::start() {
   for (size_t i = 0; i < items_.size(); ++i) {
     const Item& item = items_[i];
     unstored_ += !item.acks.empty();
     has_error_ |= item.taken.error != wire::ErrorCode::kNone;
-    due_.push_back((first + i) % items_.size());
+    due_.push_back((first_ + i) % items_.size());
   }
   is_over_ = left_.wait.count() <= 0;
   if (is_over_) left_.least_bytes = 0;
@@ -50,6 +51,7 @@ void ShareOperation::visit(Shard& here, size_t index) {
   if (item.fetches && has_room && !session_->has_ended) return fetch(here, index);
   SharePartition* partition = here.shares().find(session_->group, item.id);
   if (partition == nullptr) return;
+  item.is_drained = !partition->has_records();
   if (session_->has_ended) return partition->release(session_->holder);
   item.is_forgotten ? partition->forget(session_->holder) : partition->pass_on();
 }
@@ -80,11 +82,14 @@ void ShareOperation::fetch(Shard& here, size_t index) {
   bytes_there_ -= item.taken.bytes_there;
   const size_t lacking = bytes_ > 0 ? 0 : left_.least_bytes - std::min(left_.least_bytes, bytes_there_);
   const size_t memory = std::max<size_t>(here.node().network.response_memory.available(), 1);
+  left_.wish.has_others = bytes_ > 0;
   item.taken =
       partition ? (*partition)->take(left_.wish, {std::min(left_.most_bytes, memory), lacking, bytes_ == 0})
                 : SharePartition::Taken{partition.error()};
   has_error_ |= item.taken.error != wire::ErrorCode::kNone;
   item.fetches = item.taken.error == wire::ErrorCode::kNone && item.taken.acquired.empty() && bytes_ == 0;
+  item.is_drained = item.taken.acquired.empty() && (!partition || !(*partition)->has_records());
+  if (item.taken.met_suspects && bytes_ == 0) left_.wish.records = 0;
   if (item.fetches) (*partition)->wait(session_->holder, weak_from_this(), index);
   bytes_there_ += item.taken.bytes_there;
   bytes_ += item.taken.records.size();
@@ -129,6 +134,7 @@ void ShareOperation::advance() {
     });
   }
   if (unstored_ > 0) return;
+  if (bytes_ > 0) pass_turn();
   respond_(*std::exchange(request_, nullptr), *session_, items_);
   timer_.cancel();
 }
@@ -148,6 +154,13 @@ void ShareOperation::begin_round() {
   });
   is_in_round_ = true;
   go_round(shared_from_this(), home_);
+}
+
+// Each partition that may have records gets its turn to be asked first, so none starves.
+void ShareOperation::pass_turn() const {
+  size_t next = first_ + 1;
+  while (next < first_ + items_.size() && items_[next % items_.size()].is_drained) ++next;
+  session_->turn = next % items_.size();
 }
 
 bool ShareOperation::has_enough() const { return is_over_ || has_error_ || bytes_ > 0; }

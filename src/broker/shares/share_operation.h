@@ -20,6 +20,7 @@ class ShareOperation final : public SharePartition::Waiter,
     // The results.
     share::Refusal ack_refusal = {};
     SharePartition::Taken taken = {};
+    bool is_drained = false;  // it was asked for records, and had none
   };
   struct Limits {
     share::Wish wish = {};
@@ -31,8 +32,8 @@ class ShareOperation final : public SharePartition::Waiter,
   // If the session has ended, its records in the items' partitions are released after the acknowledgements.
   ShareOperation(RequestPtr request, std::shared_ptr<const share::Session> session, std::vector<Item> items,
                  const Limits& limits, Respond respond);
-  // Visits the items from `first` on, and then those before it.
-  void start(size_t first);
+  // Visits the items from the session's turn on, and then those before it.
+  void start();
 
  private:
   // These run on the partition's shard.
@@ -46,11 +47,13 @@ class ShareOperation final : public SharePartition::Waiter,
   void advance();
   void begin_round();
   bool has_enough() const;
+  void pass_turn() const;
 
   Shard& home_;
   RequestPtr request_;  // null when it is answered
   const std::shared_ptr<const share::Session> session_;
   const Respond respond_;
+  const size_t first_;       // of the items
   std::vector<size_t> due_;  // items for the next round
   std::vector<std::pair<size_t, wire::ErrorCode>> failed_;
   size_t unstored_ = 0;  // items whose acknowledgements are under way

@@ -27,10 +27,12 @@ class SharePartition final : public replica::ProgressObserver,
     std::vector<share::Acquired> acquired = {};
     net::BufferPtr buffer = nullptr;
     ByteView records = {};
-    size_t bytes_there = 0;  // if they were fewer than least_bytes
+    size_t bytes_there = 0;     // if they were fewer than least_bytes
+    bool met_suspects = false;  // as in share::Acquisition
   };
   // Never waits. What has to be loaded first wakes a waiter when it is there.
   Taken take(const share::Wish& wish, const Room& room);
+  bool has_records() const { return deliverable().has_value(); }
 
   // Only one waiter is woken at a time. It has to call take() or pass_on(), unless it gets an error.
   class Waiter {

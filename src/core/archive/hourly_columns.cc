@@ -3,25 +3,69 @@
 #include <fmt/format.h>
 
 #include "tributary/formats/row_format.h"
-#include "tributary/schema/seeker.h"
 
 namespace tributary::archive {
 namespace {
 
-std::string columns_key(const PartitionAddress& address) {
-  return fmt::format("{}/{}/{}/columns-{}", address.cluster_id, address.topic, address.topic_id.to_string(),
-                     address.partition);
-}
+// With more values without a schema, and none with one, the producers do not use the topic's subject.
+constexpr size_t kMostStrayValues = 100;
 
 Result<formats::ValueSchema> if_usable(Result<formats::ValueSchema> columns, const HourlyOptions& options) {
   if (columns) TRIBUTARY_TRY(formats::RowFormat::make(options.format, options.codec, &*columns));
   return columns;
 }
 
+// `names` changes only if the result is usable.
+Result<formats::ValueSchema> widen(formats::MergedColumns& merged, const schema::Columns& source,
+                                   formats::ColumnNames* names, const HourlyOptions& options) {
+  formats::ColumnNames more = names != nullptr ? *names : formats::ColumnNames();
+  TRIBUTARY_ASSIGN(formats::MergedColumns wider, names != nullptr ? merged.with(source.shared_types(), more)
+                                                                  : merged.with(source.shared_types()));
+  TRIBUTARY_ASSIGN(formats::ValueSchema schema, if_usable(wider.schema(), options));
+  merged = std::move(wider);
+  if (names != nullptr) *names = std::move(more);
+  return schema;
+}
+
+tl::unexpected<Error> wait_for_schema(std::string_view name, const Error& why) {
+  return fail(Errc::kBusy, fmt::format("they wait for the schema {}: {}", name, why.message));
+}
+
 }  // namespace
 
+// If another partition adds columns at the same time, one of the two begins again.
+Status RegisteredColumns::find(const HourlyTarget& target, const HourlyTopic& topic, ByteView batches,
+                               const HourlyOptions& options) {
+  using Value = TopicColumns::Value;
+  for (;; *this = RegisteredColumns()) {
+    TRIBUTARY_ASSIGN(const TopicColumns before, read_topic_columns(target, topic));
+    TopicColumns columns = before;
+    if (before.value != Value::kUndecided && target.wants_stable_columns(topic.name))
+      columns.value = Value::kTyped;
+    if (columns.value == Value::kPositional) style_ = schema::ColumnStyle::kPositional;
+    TRIBUTARY_TRY(look_at(batches, topic.name, options));
+    for (auto& [key, layout] : layouts_) {
+      if (!layout.is_used) continue;
+      if (const Status merged = merge(layout, columns, options); !merged)
+        leave_out(key.first, merged.error());
+    }
+    if (columns.names.nodes.empty() && !schema_)
+      columns.value = before.value;  // the change waits for typed values
+    if (columns.value == Value::kUndecided) TRIBUTARY_TRY(decide(columns, topic.name, options));
+    if (before.revision == 0 || columns.value != before.value ||
+        columns.names.count() > before.names.count()) {
+      TRIBUTARY_ASSIGN(const bool is_stored, store_topic_columns(target.store, topic, columns));
+      if (!is_stored) continue;
+    }
+    if (!schema_) stand_in(columns, options);
+    if (schema_) schema_->is_beside_bytes = columns.value == Value::kBytes;
+    warn_of_new_columns(before, columns);
+    return {};
+  }
+}
+
 // Whoever makes the files reports a batch that cannot be read.
-Status RegisteredColumns::find(std::string_view topic, ByteView batches, const HourlyOptions& options) {
+Status RegisteredColumns::look_at(ByteView batches, std::string_view topic, const HourlyOptions& options) {
   std::vector<uint8_t> inflated;
   while (const auto batch = wire::BatchView::parse(batches)) {
     batches = batches.subspan(batch->size());
@@ -30,67 +74,122 @@ Status RegisteredColumns::find(std::string_view topic, ByteView batches, const H
     wire::RecordIterator records(*plain, batch->record_count());
     while (const auto record = records.next()) TRIBUTARY_TRY(look_at(*record, topic, *options.catalog));
   }
-  for (auto& [key, layout] : layouts_) {
-    if (!layout.is_used) continue;
-    if (const Status merged = merge(layout, options); !merged) leave_out(key.first, merged.error());
-  }
   return {};
 }
 
 Status RegisteredColumns::look_at(const wire::RecordView& record, std::string_view topic,
                                   schema::Catalog& catalog) {
+  if (record.value) ++values_;
   const auto framed = schema::unframe(record, schema::Part::kValue);
   if (!framed) return {};
-  auto known = schemas_.find(framed->schema);
+  const ByteView data = framed->data(joined_);
+  Layout* layout = find_layout(framed->schema, data);
+  if (layout == nullptr) {
+    TRIBUTARY_TRY(add_layout(framed->schema, data, topic, catalog));
+    layout = find_layout(framed->schema, data);
+  }
+  // Binary values can begin like an id by chance.
+  if (layout != nullptr && !layout->is_used && layout->columns)
+    layout->is_used = layout->columns->fits(data, scratch_);
+  return {};
+}
+
+RegisteredColumns::Layout* RegisteredColumns::find_layout(const schema::SchemaName& name, ByteView data) {
+  if (last_found_ != nullptr && last_found_->first.first == name &&
+      last_found_->first.second == last_found_->second.schema->message_of(data))
+    return &last_found_->second;
+  const auto known = schemas_.find(name);
+  if (known == schemas_.end() || !known->second) return nullptr;
+  const auto layout = layouts_.find({name, known->second->message_of(data)});
+  if (layout == layouts_.end()) return nullptr;
+  last_found_ = &*layout;
+  return &layout->second;
+}
+
+// Adds none if there is no such schema, or if there are too many.
+Status RegisteredColumns::add_layout(const schema::SchemaName& name, ByteView data, std::string_view topic,
+                                     schema::Catalog& catalog) {
+  auto known = schemas_.find(name);
   if (known == schemas_.end()) {
-    if (schemas_.size() == kMostSchemas) return pass_over(framed->schema);
-    const auto found = catalog.find(framed->schema, schema::subject_of(topic, schema::Part::kValue));
+    if (schemas_.size() == kMostSchemas) return pass_over(name);
+    const auto found = catalog.find(name, schema::subject_of(topic, schema::Part::kValue));
     if (!found && !schema::is_verdict(found.error()))
-      return fail(Errc::kBusy, fmt::format("they wait for the schema {}: {}", schema::to_text(framed->schema),
-                                           found.error().message));
-    known = schemas_.emplace(framed->schema, found.value_or(nullptr)).first;
+      return wait_for_schema(schema::to_text(name), found.error());
+    if (!found && found.error().code != Errc::kNotFound) leave_out(name, found.error());
+    known = schemas_.emplace(name, found.value_or(nullptr)).first;
   }
   const schema::SchemaPtr& schema = known->second;
   if (!schema) return {};
-  const ByteView data = framed->data(joined_);
-  const LayoutKey key{framed->schema, schema->message_of(data)};
-  auto layout = layouts_.find(key);
-  if (layout == layouts_.end()) {
-    if (layouts_.size() == kMostSchemas) return pass_over(framed->schema);
-    auto columns = schema->columns(data).and_then(formats::ValueSchema::read_rows);
-    if (!columns && columns.error().code != Errc::kCorruption) leave_out(key.first, columns.error());
-    auto shared = columns ? std::make_shared<const formats::ValueSchema>(std::move(*columns)) : nullptr;
-    layout = layouts_.emplace(key, Layout{schema, std::move(shared)}).first;
-  }
-  // Binary values can begin like an id by chance.
-  if (!layout->second.is_used && layout->second.columns)
-    layout->second.is_used = read(layout->second, data).has_value();
+  if (layouts_.size() == kMostSchemas) return pass_over(name);
+  auto columns = schema->columns(data, style_);
+  if (!columns && columns.error().code != Errc::kCorruption) leave_out(name, columns.error());
+  layouts_.emplace(LayoutKey{name, schema->message_of(data)},
+                   Layout{schema, columns ? std::move(*columns) : nullptr});
   return {};
-}
-
-std::optional<ByteView> RegisteredColumns::read(const Layout& layout, ByteView data) {
-  if (layout.schema->type() == schema::Type::kAvro)
-    return layout.schema->seeker()->fits(data) ? std::optional(data) : std::nullopt;
-  json_.clear();
-  encoded_.clear();
-  const bool fits =
-      layout.schema->to_json(data, json_) && encoder_.encode(as_bytes(json_), *layout.columns, encoded_);
-  return fits ? std::optional<ByteView>(encoded_) : std::nullopt;
 }
 
 // A layout is left out if the files could not have it beside those with lower ids.
-Status RegisteredColumns::merge(Layout& layout, const HourlyOptions& options) {
-  TRIBUTARY_ASSIGN(formats::MergedColumns wider, merged_.with(layout.columns));
-  TRIBUTARY_ASSIGN(schema_, if_usable(wider.schema(), options));
-  layout.source = merged_.sources();
-  merged_ = std::move(wider);
+Status RegisteredColumns::merge(Layout& layout, TopicColumns& columns, const HourlyOptions& options) {
+  const size_t source = merged_.sources();
+  TRIBUTARY_ASSIGN(schema_,
+                   widen(merged_, *layout.columns,
+                         style_ == schema::ColumnStyle::kStable ? &columns.names : nullptr, options));
+  layout.source = source;
   return {};
 }
 
+// The first files of a topic may have only a few stray values, or only tombstones. Then its subject decides.
+Status RegisteredColumns::decide(TopicColumns& columns, std::string_view topic,
+                                 const HourlyOptions& options) const {
+  if (!schema_ && values_ <= kMostStrayValues) {
+    const std::string subject = schema::subject_of(topic, schema::Part::kValue);
+    const auto latest = options.catalog->latest(subject);
+    if (!latest && !schema::is_verdict(latest.error()))
+      return wait_for_schema("of " + subject, latest.error());
+    const std::array<uint8_t, 1> first_message = {0};
+    formats::MergedColumns unused;
+    if (latest)
+      if (const auto source = (*latest)->columns(first_message, style_))
+        std::ignore = widen(unused, **source, &columns.names, options);
+  }
+  columns.value = columns.names.nodes.empty() ? TopicColumns::Value::kBytes : TopicColumns::Value::kTyped;
+  return {};
+}
+
+// Readers fail on a folder in which `value` has fields in one file and is bytes in another. But the format
+// may have changed to one that cannot have the columns.
+void RegisteredColumns::stand_in(const TopicColumns& columns, const HourlyOptions& options) {
+  if (columns.value == TopicColumns::Value::kBytes) return;
+  auto schema = if_usable(columns.value == TopicColumns::Value::kPositional
+                              ? schema::read_file_head(columns.first_schema)
+                              : formats::MergedColumns::all_of(columns.names).schema(),
+                          options);
+  if (schema) schema_ = std::move(*schema);
+}
+
+void RegisteredColumns::warn_of_new_columns(const TopicColumns& before, const TopicColumns& after) {
+  if (after.value == TopicColumns::Value::kBytes && before.names.nodes.empty() && !after.names.nodes.empty())
+    warnings_.emplace_back(
+        "typed fields are in the column typed_value, because earlier files have bytes in the column value");
+  for (size_t node = 0; node < before.names.nodes.size(); ++node) {
+    const auto &old = before.names.nodes[node].columns, &all = after.names.nodes[node].columns;
+    if (before.names.nodes[node].type.kind != formats::ValueSchema::Kind::kRecord || old.size() == all.size())
+      continue;
+    std::set<std::string_view> fields;
+    for (const formats::ColumnNames::Column& column : old) fields.insert(column.field);
+    for (const formats::ColumnNames::Column& column : std::span(all).subspan(old.size())) {
+      if (fields.contains(column.field))
+        warnings_.push_back(
+            fmt::format("the field '{:.100}' has a new type, whose values are in the column {:.200}",
+                        column.field, column.name));
+    }
+  }
+}
+
 void RegisteredColumns::leave_out(const schema::SchemaName& name, const Error& why) {
-  if (warning_.empty())
-    warning_ = fmt::format("values with the schema {} get no typed fields: {:.500}", schema::to_text(name),
-                           why.message);
+  if (warnings_.empty())
+    warnings_.push_back(fmt::format("values with the schema {} get no typed fields: {:.500}",
+                                    schema::to_text(name), why.message));
 }
 
 Status RegisteredColumns::pass_over(const schema::SchemaName& name) {
@@ -98,31 +197,14 @@ Status RegisteredColumns::pass_over(const schema::SchemaName& name) {
   return {};
 }
 
-Status RegisteredColumns::recall(ObjectStore& store, const PartitionAddress& address,
-                                 const HourlyOptions& options) {
-  if (schema_) return {};
-  const auto text = store.get(columns_key(address), 0, UINT64_MAX);
-  if (!text) return text.error().code == Errc::kNotFound ? Status{} : tl::unexpected(text.error());
-  auto columns = if_usable(formats::ValueSchema::read(as_text(*text)), options);
-  if (columns) schema_ = std::move(*columns);  // the format may be another one by now
-  return {};
-}
-
-Status RegisteredColumns::note(ObjectStore& store, const PartitionAddress& address) const {
-  if (merged_.sources() == 0) return {};
-  const Status stored = store.put_new(columns_key(address), as_bytes(schema_->text));
-  return !stored && stored.error().code == Errc::kExists ? Status{} : stored;
-}
-
 bool RegisteredColumns::encode(const wire::RecordView& record, std::vector<uint8_t>& out) {
   const auto framed = schema::unframe(record, schema::Part::kValue);
-  const auto known = framed ? schemas_.find(framed->schema) : schemas_.end();
-  if (known == schemas_.end() || !known->second) return false;
+  if (!framed) return false;
   const ByteView data = framed->data(joined_);
-  const auto layout = layouts_.find({framed->schema, known->second->message_of(data)});
-  if (layout == layouts_.end() || !layout->second.source) return false;
-  const std::optional<ByteView> value = read(layout->second, data);
-  return value && merged_.convert(*layout->second.source, *value, out);
+  const Layout* layout = find_layout(framed->schema, data);
+  if (layout == nullptr || !layout->source) return false;
+  const std::optional<ByteView> value = layout->columns->read(data, scratch_);
+  return value && merged_.convert(*layout->source, *value, out);
 }
 
 }  // namespace tributary::archive

@@ -222,10 +222,8 @@ Status HourlyPartition::make_files(const Timeline& timeline, const HourlyDecisio
   LogPiece piece{address_.topic,  address_.partition, decision.from,     content.batches,
                  content.aborted, address_.topic_id,  decision.repeated, decision.until};
   const bool uses_registry = options_.catalog != nullptr && !options_.values && !piece.batches.empty();
-  if (uses_registry) {
-    TRIBUTARY_TRY(registered.find(address_.topic, piece.batches, options_));
-    TRIBUTARY_TRY(registered.recall(target_.store, address_, options_));
-  }
+  if (uses_registry)
+    TRIBUTARY_TRY(registered.find(target_, HourlyTopic::of(address_), piece.batches, options_));
   while (!piece.batches.empty()) {
     TRIBUTARY_ASSIGN(const HourlyFiles made,
                      make_hourly_files(piece, options_, uses_registry ? &registered : nullptr));
@@ -249,8 +247,7 @@ Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& de
     target_.on_files(made);
     return {};
   }));
-  if (!registered.warning().empty()) target_.on_untyped(address_, registered.warning());
-  TRIBUTARY_TRY(registered.note(target_.store, address_));
+  for (const std::string& warning : registered.warnings()) target_.on_untyped(address_, warning);
   TRIBUTARY_TRY(hours_.note(hours, now_));
   TRIBUTARY_TRY(note_files(target_.store, address_, decision, count, hours));
   return set_done(target_.store, address_, decision);

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "tributary/formats/avro_encoding.h"
+#include "tributary/formats/json_numbers.h"
 #include "tributary/formats/logical_values.h"
 
 namespace tributary::formats {
@@ -12,19 +13,25 @@ namespace {
 
 using simdjson::dom::element;
 
-constexpr int kExactDigits = 15;          // that a double always keeps
 constexpr size_t kMostGrowth = 64 << 20;  // by what stands for missing fields
 
 // Encodes one value with all that it contains. Functions return false if something does not fit.
 class JsonWalk {
  public:
   // Unions within unions could try a number of ways that is exponential in the size of the text.
-  JsonWalk(const ValueSchema& schema, JsonRules rules, size_t text_size, std::vector<uint8_t>& out)
+  // With `numbers`, each double of the JSON is an index into them.
+  JsonWalk(const ValueSchema& schema, JsonRules rules, size_t text_size,
+           const std::vector<std::string_view>* numbers, std::vector<uint8_t>& out)
       : schema_(schema),
+        numbers_(numbers),
         rules_(rules),
         tries_left_(1000 + 10 * text_size),
         longest_(out.size() + sizeof(double) * text_size + kMostGrowth),
         out_(out) {}
+
+  // Returns whether it has met a decimal or JSON text, which must keep digits that the parser may have
+  // rounded.
+  bool needs_all_digits() const { return needs_all_digits_; }
 
   bool put(ValueSchema::Use use, const element& json) {
     if (use.null_at >= 0) {
@@ -53,9 +60,9 @@ class JsonWalk {
       case Kind::kLong:
         return put_integer(json, INT64_MIN, INT64_MAX);
       case Kind::kFloat:
-        return put_number<float>(json, type.json_form);
+        return put_number<float>(json);
       case Kind::kDouble:
-        return put_number<double>(json, type.json_form);
+        return put_number<double>(json);
       case Kind::kBytes:
       case Kind::kFixed:
         return put_latin1(type, json);
@@ -99,27 +106,33 @@ class JsonWalk {
     return time.has_value();
   }
 
-  // The parser has turned a fraction into a double. Returns an empty text if that may have changed a digit.
-  static std::string digits_of(const element& json) {
+  std::optional<std::string_view> set_aside(const element& json) const {
+    if (numbers_ == nullptr || json.type() != simdjson::dom::element_type::DOUBLE) return std::nullopt;
+    return numbers_->at(static_cast<size_t>(json.get_double().value_unsafe()));
+  }
+
+  template <typename Part>
+  std::string text_of(const Part& part) {
+    needs_all_digits_ = true;
+    return numbers_ != nullptr ? put_numbers_back(simdjson::minify(part), *numbers_) : simdjson::minify(part);
+  }
+
+  // Returns an empty text if it is no number.
+  std::string digits_of(const element& json) {
+    if (const auto number = set_aside(json)) return std::string(*number);
     if (json.is_int64()) return std::to_string(json.get_int64().value_unsafe());
     if (json.is_uint64()) return std::to_string(json.get_uint64().value_unsafe());
     double value = 0;
     if (json.get(value) != simdjson::SUCCESS) return {};
-    std::string text = fmt::format("{:.{}e}", value, kExactDigits - 1);
-    return std::strtod(text.c_str(), nullptr) == value ? text : "";
+    needs_all_digits_ = true;
+    return fmt::format("{:.{}e}", value, kDigitsOfDouble - 1);
   }
 
   bool put_decimal(const ValueSchema::Type& type, std::string_view text) {
     const auto bytes = read_decimal(text, type.precision, type.scale);
-    if (!bytes) return false;
-    if (type.kind == Kind::kBytes) {
-      put_bytes(out_, *bytes);
-    } else {  // the precision makes sure that they fit
-      out_.insert(out_.end(), static_cast<size_t>(type.size) - bytes->size(),
-                  bytes->front() < 0x80 ? 0 : 0xff);
-      out_.insert(out_.end(), bytes->begin(), bytes->end());
-    }
-    return true;
+    if (bytes)
+      formats::put_decimal(out_, *bytes, static_cast<size_t>(type.size));  // the precision makes them fit
+    return bytes.has_value();
   }
 
   bool put_union(const ValueSchema::Type& type, const element& json) {
@@ -147,31 +160,25 @@ class JsonWalk {
     return true;
   }
 
-  static std::optional<double> number_named(const element& json) {
-    std::string_view name;
-    if (json.get(name) != simdjson::SUCCESS) return std::nullopt;
-    if (name == "NaN") return std::numeric_limits<double>::quiet_NaN();
-    if (name == "Infinity") return std::numeric_limits<double>::infinity();
-    if (name == "-Infinity") return -std::numeric_limits<double>::infinity();
-    return std::nullopt;
-  }
-
+  // A fraction is rounded to the type, but a double must keep all digits of an integer.
   template <typename Number>
-  bool put_number(const element& json, JsonForm form) {
-    static_assert(std::endian::native == std::endian::little,
-                  "Avro has these numbers in little-endian order");
-    const std::optional<double> named = form == JsonForm::kIeee ? number_named(json) : std::nullopt;
-    double value = named.value_or(0);
-    if (!named && json.get(value) != simdjson::SUCCESS) return false;
-    const auto number = static_cast<Number>(value);
-    const auto bytes = std::bit_cast<std::array<uint8_t, sizeof(Number)>>(number);
-    out_.insert(out_.end(), bytes.begin(), bytes.end());
-    return named.has_value() || std::isfinite(number);
+  bool put_number(const element& json) {
+    double value = 0;
+    if (json.get(value) != simdjson::SUCCESS) return false;
+    const std::optional<std::string_view> exact = set_aside(json);
+    if (exact) value = std::strtod(std::string(*exact).c_str(), nullptr);
+    put_real(out_, static_cast<Number>(value));
+    if (std::is_same_v<Number, float> || !std::isfinite(value))
+      return std::isfinite(static_cast<Number>(value));
+    if (exact)
+      return exact->find_first_of(".eE") != std::string_view::npos || fmt::format("{:.0f}", value) == *exact;
+    if (json.is_int64()) return static_cast<__int128>(value) == json.get_int64().value_unsafe();
+    return !json.is_uint64() || static_cast<__int128>(value) == json.get_uint64().value_unsafe();
   }
 
   bool put_text(const element& json, JsonForm form) {
-    if (form == JsonForm::kUsual || (form == JsonForm::kSymbol && json.is_string())) return put_string(json);
-    const std::string text = simdjson::minify(json);
+    if (form == JsonForm::kUsual) return put_string(json);
+    const std::string text = text_of(json);
     put_bytes(out_, as_bytes(text));
     return true;
   }
@@ -207,10 +214,23 @@ class JsonWalk {
     if (json.get(object) != simdjson::SUCCESS) return false;
     auto member = object.begin();
     return std::ranges::all_of(type.fields, [&](const ValueSchema::Field& field) {
+      if (schema_.types[field.use.type].json_form == JsonForm::kOthers) return put_others(type, object);
       if (find(object, field.name, member)) return put(field.use, (member++).value());
       if (field.missing) out_.insert(out_.end(), field.missing->begin(), field.missing->end());
       return field.missing && out_.size() <= longest_;
     });
+  }
+
+  // They are the last field, which is null if there are none.
+  bool put_others(const ValueSchema::Type& record, const simdjson::dom::object& object) {
+    const auto named = std::span(record.fields).first(record.fields.size() - 1);
+    std::string text;
+    for (const simdjson::dom::key_value_pair member : object) {
+      if (std::ranges::count(named, member.key, &ValueSchema::Field::name) == 0)
+        (text += text.empty() ? '{' : ',') += text_of(member);
+    }
+    put_nullable_bytes(out_, text.empty() ? std::nullopt : std::optional(as_bytes(text += '}')));
+    return true;
   }
 
   // The search begins at `member` and goes round, because most objects have the order of the schema.
@@ -252,7 +272,9 @@ class JsonWalk {
   }
 
   const ValueSchema& schema_;
+  const std::vector<std::string_view>* numbers_;
   const JsonRules rules_;
+  bool needs_all_digits_ = false;
   size_t tries_left_;  // of branches of unions
   const size_t longest_;
   std::vector<uint8_t>& out_;
@@ -266,11 +288,18 @@ bool JsonEncoder::encode(ByteView text, const ValueSchema& schema, ValueSchema::
   if (padded_.size() < needed) padded_.resize(needed);
   std::copy(text.begin(), text.end(), padded_.begin());
   element root;
-  if (parser_.parse(padded_.data(), text.size(), false).get(root) != simdjson::SUCCESS) return false;
+  const simdjson::error_code error = parser_.parse(padded_.data(), text.size(), false).get(root);
   const size_t before = out.size();
-  if (JsonWalk(schema, rules, text.size(), out).put(use, root)) return true;
-  out.resize(before);
-  return false;
+  JsonWalk walk(schema, rules, text.size(), nullptr, out);
+  bool fits = error == simdjson::SUCCESS && walk.put(use, root);
+  if (error == simdjson::NUMBER_ERROR || (walk.needs_all_digits() && may_have_long_numbers(as_text(text)))) {
+    out.resize(before);
+    std::vector<std::string_view> numbers;
+    fits = parser_.parse(set_numbers_aside(as_text(text), numbers)).get(root) == simdjson::SUCCESS &&
+           JsonWalk(schema, rules, text.size(), &numbers, out).put(use, root);
+  }
+  if (!fits) out.resize(before);
+  return fits;
 }
 
 }  // namespace tributary::formats

@@ -1,7 +1,5 @@
 #include "logical_types.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 
@@ -54,13 +52,6 @@ bool set_decimal(int32_t precision, int32_t scale, ValueSchema::Type& type) {
 
 }  // namespace
 
-int32_t count_in(const nlohmann::ordered_json& schema, const char* attribute) {
-  const auto found = schema.find(attribute);
-  const bool is_count =
-      found != schema.end() && found->is_number_unsigned() && found->get<uint64_t>() <= INT32_MAX;
-  return is_count ? found->get<int32_t>() : -1;
-}
-
 bool set_logical_type(std::string_view name, int32_t precision, int32_t scale, ValueSchema::Type& type) {
   bool is_known = false;
   for (const LogicalType& known : logical_types()) {
@@ -75,24 +66,12 @@ bool set_logical_type(std::string_view name, int32_t precision, int32_t scale, V
   return !is_known;
 }
 
-std::string logical_attributes(const ValueSchema::Type& type) {
-  if (type.logical == ValueSchema::Logical::kDecimal)
-    return fmt::format(R"(,"logicalType":"decimal","precision":{},"scale":{})", type.precision, type.scale);
+std::string_view logical_name(const ValueSchema::Type& type) {
   const auto found = std::ranges::find_if(logical_types(), [&](const LogicalType& known) {
-    return known.logical == type.logical && known.scale == type.scale;
+    return known.logical == type.logical &&
+           (known.scale == type.scale || known.logical == ValueSchema::Logical::kDecimal);
   });
-  return fmt::format(R"(,"logicalType":"{}")", found->name);
-}
-
-void take_logical_type(nlohmann::ordered_json& schema, ValueSchema::Type& type) {
-  const auto attribute = schema.find("logicalType");
-  if (attribute == schema.end()) return;
-  const std::string name = attribute->is_string() ? attribute->get<std::string>() : "";
-  const int32_t scale = schema.contains("scale") ? count_in(schema, "scale") : 0;
-  // The bytes of a big-decimal have a structure that JSON values would not follow.
-  if (name.empty() || name == "big-decimal" ||
-      !set_logical_type(name, count_in(schema, "precision"), scale, type))
-    schema.erase("logicalType");
+  return found->name;
 }
 
 }  // namespace tributary::formats

@@ -6,6 +6,10 @@
 
 namespace tributary::formats {
 
+inline constexpr size_t kMostMergedParts = 100'000;  // fields, items and branches
+inline constexpr size_t kBytesOfPart = 64;           // a long name counts as several
+inline constexpr size_t kDeepestMerge = 200;
+
 struct MergedGraph {
   // The place of a value: a field, or the items of an array or a map.
   struct Slot {
@@ -13,6 +17,7 @@ struct MergedGraph {
     std::vector<size_t> columns{};  // the branches of its union, without null, which is the first
     bool is_nullable = false;
     size_t width = 0;  // about so many of Parquet's columns get an entry for each value here, also for null
+    std::vector<std::string> members{};  // the names of `columns`, if they form a group of stable columns
 
     bool is_union() const { return columns.size() + (is_nullable ? 1 : 0) > 1; }
   };
@@ -27,8 +32,8 @@ struct MergedGraph {
     struct Way {
       std::optional<size_t> branch;  // among the slot's columns; null for null
       size_t move = 0;
+      size_t place = 0;  // of the slot in its column; it does not count for null
     };
-    size_t slot = 0;
     bool is_union = false;
     std::vector<Way> ways{};
   };
@@ -36,9 +41,9 @@ struct MergedGraph {
   struct Move {
     const ValueSchema::Type* from = nullptr;
     size_t column = 0;
-    std::vector<size_t> places{};  // of its fields or symbols in the column
+    std::vector<size_t> places{};  // of its symbols in the column, or of its fields if they are in order
     std::vector<Route> routes{};   // of its fields or items
-    bool is_in_order = true;       // the places grow
+    bool is_in_order = true;       // each field has one place, and the places grow
   };
   struct Source {
     std::shared_ptr<const ValueSchema> schema;
@@ -48,6 +53,17 @@ struct MergedGraph {
   std::vector<Slot> slots;
   std::vector<Column> columns;  // the first is the root
   std::vector<std::shared_ptr<const Source>> sources;
+  std::map<uint32_t, size_t> of_nodes;  // the column for each of ColumnNames::nodes that is in use
 };
+
+// These add a source.
+Status merge_by_position(MergedGraph& graph, std::shared_ptr<const ValueSchema> source);
+Status merge_by_names(MergedGraph& graph, std::shared_ptr<const ValueSchema> source, ColumnNames& names);
+MergedGraph graph_of(const ColumnNames& names);
+
+Result<ValueSchema> schema_of(const MergedGraph& graph);
+
+// Makes an Avro name of UTF-8.
+std::string cleaned_name(std::string_view name);
 
 }  // namespace tributary::formats

@@ -2,8 +2,9 @@
 
 #include <cmath>
 
+#include "byte_buffer.h"
+#include "checked_input.h"
 #include "merged_graph.h"
-#include "tributary/formats/avro_encoding.h"
 #include "tributary/formats/logical_values.h"
 
 namespace tributary::formats {
@@ -11,6 +12,7 @@ namespace {
 
 // A value can grow in a file: by the nulls of all columns within each item, and by the names of symbols.
 constexpr size_t kGrowthForFree = 1 << 20, kGrowthPerByte = 1024, kMostMergedGrowth = 256 << 20;
+constexpr size_t kDeepestMergedValue = 200;
 
 // `bytes` are a number in two's complement, the highest first.
 bool has_at_most_digits(ByteView bytes, int32_t digits) {
@@ -26,93 +28,128 @@ bool has_at_most_digits(ByteView bytes, int32_t digits) {
   return size < limit - (sign & 1);
 }
 
+// Most strings are short and ASCII, and the library is quick only for long ones.
+bool is_valid_text(ByteView bytes) {
+  constexpr uint64_t kHighBits = 0x8080808080808080;
+  uint64_t all = 0;
+  size_t at = 0;
+  for (uint64_t word = 0; at + sizeof word <= bytes.size(); at += sizeof word, all |= word)
+    std::memcpy(&word, &bytes[at], sizeof word);
+  for (; at < bytes.size(); ++at) all |= bytes[at];
+  return (all & kHighBits) == 0 || simdjson::validate_utf8(as_text(bytes));
+}
+
 class ValueConversion {
   using Kind = ValueSchema::Kind;
   using Logical = ValueSchema::Logical;
 
  public:
   ValueConversion(const MergedGraph& graph, const MergedGraph::Source& source, ByteView value,
-                  std::vector<uint8_t>& out)
+                  ByteBuffer& out)
       : graph_(graph),
         source_(source),
         in_(value),
         out_(out),
         room_(std::min(kMostMergedGrowth, kGrowthForFree + kGrowthPerByte * value.size())) {}
 
-  bool put(const MergedGraph::Move& move) {
+  bool run() { return put(source_.moves[0]) && in_.ok() && in_.empty(); }
+
+ private:
+  using Way = MergedGraph::Route::Way;
+
+  [[gnu::always_inline]] bool put(const MergedGraph::Move& move) {
     const ValueSchema::Type& to = graph_.columns[move.column].type;
     switch (move.from->kind) {
       case Kind::kRecord:
-        return grow(graph_.columns[move.column].slots.size()) &&
-               (move.is_in_order ? put_fields(move) : put_shuffled_fields(move));
       case Kind::kArray:
       case Kind::kMap:
-        return put_items(move);
+        return put_parts(move);
       case Kind::kEnum:
-        return put_symbol(to, move.places[static_cast<size_t>(in_.take_long())]);
+        return put_symbol(move, to, static_cast<uint64_t>(in_.take_long()));
       case Kind::kInt:
       case Kind::kLong:
-        return put_integer(to, in_.take_long());
+        return put_integer(move.from->kind, to, in_.take_long());
       case Kind::kFloat:
         return to.kind == Kind::kFloat ? append(in_.take(sizeof(float))) : put_double(take_float());
       case Kind::kDouble:
         return append(in_.take(sizeof(double)));
       case Kind::kBoolean:
-        return append(in_.take(1));
+        return append(in_.take(1)) && in_.ok() && out_.view().back() <= 1;
       case Kind::kFixed:
-        return put_binary(to, in_.take(static_cast<size_t>(to.size)));
+        return put_binary(to, in_.take(static_cast<size_t>(move.from->size)));
       default:
         return put_binary(to, in_.take_bytes());
     }
   }
 
- private:
-  bool grow(size_t size) {
+  bool put_parts(const MergedGraph::Move& move) {
+    if (!in_.ok() || depth_ == kDeepestMergedValue) return false;
+    const MergedGraph::Column& column = graph_.columns[move.column];
+    ++depth_;
+    const bool fits = move.from->kind != Kind::kRecord
+                          ? put_items(move, graph_.slots[column.slots[0]])
+                          : grow(1 + std::max(column.slots.size(), move.routes.size())) &&
+                                (move.is_in_order ? put_fields(move, column.slots)
+                                                  : put_shuffled_fields(move, column.slots));
+    --depth_;
+    if (column.type.kind == Kind::kBoolean) out_.append_number(uint8_t{1});
+    return fits;
+  }
+
+  bool grow(uint64_t size) {
     if (size > room_) return false;
     room_ -= size;
     return true;
   }
 
-  bool put_symbol(const ValueSchema::Type& to, size_t place) {
-    put_long(out_, static_cast<int64_t>(place));
-    return grow(to.symbols[place].size());
+  bool put_symbol(const MergedGraph::Move& move, const ValueSchema::Type& to, uint64_t index) {
+    if (index >= move.from->symbols.size()) return false;
+    const std::string& symbol = move.from->symbols[index];
+    out_.append_long(static_cast<int64_t>(to.kind == Kind::kEnum ? move.places[index] : symbol.size()));
+    if (to.kind != Kind::kEnum) out_.append(as_bytes(symbol));
+    return grow(symbol.size());
   }
 
-  bool put(const MergedGraph::Route& route) {
-    const MergedGraph::Slot& slot = graph_.slots[route.slot];
-    const MergedGraph::Route::Way& way =
-        route.ways[route.is_union ? static_cast<size_t>(in_.take_long()) : 0];
-    if (!way.branch) return put_null(slot);
-    if (slot.is_union()) put_long(out_, static_cast<int64_t>(*way.branch) + (slot.is_nullable ? 1 : 0));
-    return put(source_.moves[way.move]);
+  // Returns null if the union has no such branch.
+  const Way* take_way(const MergedGraph::Route& route) {
+    const auto branch = static_cast<uint64_t>(route.is_union ? in_.take_long() : 0);
+    return branch < route.ways.size() ? &route.ways[branch] : nullptr;
+  }
+
+  [[gnu::always_inline]] bool put(const Way* way, const MergedGraph::Slot& slot) {
+    if (way == nullptr) return false;
+    if (!way->branch) return put_null(slot);
+    if (slot.is_union()) out_.append_long(static_cast<int64_t>(*way->branch) + (slot.is_nullable ? 1 : 0));
+    return put(source_.moves[way->move]);
   }
 
   bool put_null(const MergedGraph::Slot& slot) {
-    if (slot.is_union()) put_long(out_, 0);
+    if (slot.is_union()) out_.append_number(uint8_t{0});
     return true;
   }
 
-  bool put_fields(const MergedGraph::Move& move) {
-    const std::vector<size_t>& slots = graph_.columns[move.column].slots;
+  bool put_fields(const MergedGraph::Move& move, const std::vector<size_t>& slots) {
     for (size_t place = 0, field = 0; place < slots.size(); ++place) {
+      const MergedGraph::Slot& slot = graph_.slots[slots[place]];
       const bool is_there = field < move.places.size() && move.places[field] == place;
-      if (!(is_there ? put(move.routes[field++]) : put_null(graph_.slots[slots[place]]))) return false;
+      if (!(is_there ? put(take_way(move.routes[field++]), slot) : put_null(slot))) return false;
     }
     return true;
   }
 
-  bool put_shuffled_fields(const MergedGraph::Move& move) {
-    const std::vector<size_t>& slots = graph_.columns[move.column].slots;
+  bool put_shuffled_fields(const MergedGraph::Move& move, const std::vector<size_t>& slots) {
     const size_t begin = out_.size();
     std::vector<std::optional<std::pair<size_t, size_t>>> spans(
         slots.size());  // start and size of each field
-    for (size_t field = 0; field < move.places.size(); ++field) {
+    for (const MergedGraph::Route& route : move.routes) {
       const size_t start = out_.size();
-      if (!put(move.routes[field])) return false;
-      spans[move.places[field]] = {start - begin, out_.size() - start};
+      const Way* way = take_way(route);
+      if (way != nullptr && !way->branch) continue;
+      if (way == nullptr || !put(way, graph_.slots[slots[way->place]])) return false;
+      spans[way->place] = {start - begin, out_.size() - start};
     }
-    const std::vector<uint8_t> fields(out_.begin() + static_cast<ptrdiff_t>(begin), out_.end());
-    out_.resize(begin);
+    const std::vector<uint8_t> fields(out_.view().begin() + static_cast<ptrdiff_t>(begin), out_.view().end());
+    out_.cut_to(begin);
     for (size_t place = 0; place < slots.size(); ++place) {
       if (const auto& span = spans[place]) {
         append(ByteView(fields).subspan(span->first, span->second));
@@ -123,65 +160,69 @@ class ValueConversion {
     return true;
   }
 
-  bool put_items(const MergedGraph::Move& move) {
+  bool put_items(const MergedGraph::Move& move, const MergedGraph::Slot& slot) {
     static const ValueSchema::Type kKey{Kind::kString};
-    while (int64_t count = in_.take_long()) {
-      if (count < 0) in_.take_long();  // the size of the block
-      count = std::abs(count);
-      if (!grow(static_cast<size_t>(count) * graph_.slots[move.routes[0].slot].width)) return false;
-      for (put_long(out_, count); count > 0; --count) {
+    while (const int64_t block = in_.take_long()) {
+      if (block < 0) in_.take_long();  // its size
+      uint64_t count = block < 0 ? -static_cast<uint64_t>(block) : static_cast<uint64_t>(block);
+      if (count > room_ || !grow(count * slot.width)) return false;
+      for (out_.append_long(static_cast<int64_t>(count)); count > 0; --count) {
         if (move.from->kind == Kind::kMap && !put_binary(kKey, in_.take_bytes())) return false;
-        if (!put(move.routes[0])) return false;
+        if (!put(take_way(move.routes[0]), slot) || !in_.ok()) return false;
       }
     }
-    put_long(out_, 0);
+    out_.append_long(0);
     return true;
   }
 
   float take_float() {
-    float value = 0;
-    std::memcpy(&value, in_.take(sizeof value).data(), sizeof value);
-    return value;
+    return std::bit_cast<float>(static_cast<uint32_t>(in_.take_little_endian(sizeof(float))));
   }
 
-  bool put_double(double value) { return append(std::bit_cast<std::array<uint8_t, sizeof value>>(value)); }
+  bool put_double(double value) {
+    out_.append_number(value);
+    return true;
+  }
 
-  bool put_integer(const ValueSchema::Type& to, int64_t value) {
-    if (to.kind == Kind::kDouble) return put_double(static_cast<double>(value));
-    put_long(out_, value);
+  bool put_integer(Kind from, const ValueSchema::Type& to, int64_t value) {
+    if (from == Kind::kInt && value != static_cast<int32_t>(value)) return false;
+    if (to.kind == Kind::kDouble)
+      return put_double(static_cast<double>(value)) &&
+             static_cast<__int128>(static_cast<double>(value)) == value;
+    out_.append_long(value);
     return to.logical != Logical::kTimeOfDay || (value >= 0 && value < units_per_day(to.scale));
   }
 
-  bool put_binary(const ValueSchema::Type& to, ByteView bytes) {
-    if (to.kind != Kind::kFixed) put_long(out_, std::ssize(bytes));
+  [[gnu::always_inline]] bool put_binary(const ValueSchema::Type& to, ByteView bytes) {
+    if (to.kind != Kind::kFixed) out_.append_long(std::ssize(bytes));
     append(bytes);
     if (to.logical == Logical::kDecimal) return has_at_most_digits(bytes, to.precision);
     if (to.kind != Kind::kString || bytes.empty())
       return to.logical != Logical::kUuid || to.kind == Kind::kFixed;
-    return to.logical == Logical::kUuid ? read_uuid(as_text(bytes)).has_value()
-                                        : simdjson::validate_utf8(as_text(bytes));
+    return to.logical == Logical::kUuid ? read_uuid(as_text(bytes)).has_value() : is_valid_text(bytes);
   }
 
   bool append(ByteView bytes) {
-    out_.insert(out_.end(), bytes.begin(), bytes.end());
+    out_.append(bytes);
     return true;
   }
 
   const MergedGraph& graph_;
   const MergedGraph::Source& source_;
-  AvroInput in_;
-  std::vector<uint8_t>& out_;
-  size_t room_;
+  CheckedInput in_;
+  ByteBuffer& out_;
+  size_t room_, depth_ = 0;
 };
 
 }  // namespace
 
 bool MergedColumns::convert(size_t source, ByteView value, std::vector<uint8_t>& out) const {
-  const size_t before = out.size();
-  const MergedGraph::Source& from = *graph_->sources[source];
-  if (ValueConversion(*graph_, from, value, out).put(from.moves[0])) return true;
-  out.resize(before);
-  return false;
+  ByteBuffer buffer(std::move(out), value.size() + value.size() / 4);
+  const size_t before = buffer.size();
+  const bool fits = ValueConversion(*graph_, *graph_->sources[source], value, buffer).run();
+  if (!fits) buffer.cut_to(before);
+  out = std::move(buffer).release();
+  return fits;
 }
 
 }  // namespace tributary::formats

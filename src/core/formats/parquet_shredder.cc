@@ -9,21 +9,22 @@ class RowWalk {
       : in_(row), schema_(schema), next_(columns.data()) {}
 
   // `depth` is the number of lists around the value.
-  void put(ValueSchema::Use use, ParquetLevels levels, uint16_t depth) {
+  [[gnu::always_inline]] void put(ValueSchema::Use use, ParquetLevels levels, uint16_t depth) {
+    int64_t branch = 0;
     if (use.null_at >= 0) {
-      if (in_.take_long() == use.null_at) return put_nulls(schema_.widths[use.type], levels);
+      branch = in_.take_long();
+      if (branch == use.null_at) return put_nulls(schema_.widths[use.type], levels);
       ++levels.definition;
     }
     const ValueSchema::Type& type = schema_.rows.types[use.type];
     switch (type.kind) {
       case Kind::kRecord:
-        for (const ValueSchema::Field& field : type.fields) put(field.use, levels, depth);
-        return;
+        return put_fields(type, levels, depth);
       case Kind::kArray:
       case Kind::kMap:
         return put_items(use.type, levels, depth);
       case Kind::kUnion:
-        return put_members(type, levels, depth);
+        return put_members(type, use.null_at >= 0 ? branch - 1 : in_.take_long(), levels, depth);
       default:
         return put_value(type, levels);
     }
@@ -36,9 +37,14 @@ class RowWalk {
     for (; columns > 0; --columns) (next_++)->put_null(levels);
   }
 
+  [[gnu::noinline]] void put_fields(const ValueSchema::Type& type, ParquetLevels levels, uint16_t depth) {
+    for (const ValueSchema::Field& field : type.fields) put(field.use, levels, depth);
+  }
+
   // All members but one are null.
-  void put_members(const ValueSchema::Type& type, ParquetLevels levels, uint16_t depth) {
-    const auto& chosen = type.fields[static_cast<size_t>(in_.take_long())];
+  [[gnu::noinline]] void put_members(const ValueSchema::Type& type, int64_t branch, ParquetLevels levels,
+                                     uint16_t depth) {
+    const auto& chosen = type.fields[static_cast<size_t>(branch)];
     for (const ValueSchema::Field& member : type.fields) {
       if (&member == &chosen && schema_.rows.types[member.use.type].kind != Kind::kNull) {
         put(member.use, {levels.repetition, static_cast<uint16_t>(levels.definition + 1)}, depth);
@@ -48,7 +54,7 @@ class RowWalk {
     }
   }
 
-  void put_items(uint32_t index, ParquetLevels levels, uint16_t depth) {
+  [[gnu::noinline]] void put_items(uint32_t index, ParquetLevels levels, uint16_t depth) {
     const ValueSchema::Type& type = schema_.rows.types[index];
     int64_t count = in_.take_long();
     if (count == 0) return put_nulls(schema_.widths[index], levels);
@@ -64,7 +70,7 @@ class RowWalk {
     }
   }
 
-  void put_value(const ValueSchema::Type& type, ParquetLevels levels) {
+  [[gnu::always_inline]] void put_value(const ValueSchema::Type& type, ParquetLevels levels) {
     ParquetColumn& column = *next_++;
     switch (type.kind) {
       case Kind::kBoolean:

@@ -51,10 +51,8 @@ class ParquetFormat final : public RowFormat {
 
 Result<std::unique_ptr<RowFormat>> RowFormat::make(FileFormat format, AvroCodec codec,
                                                    const ValueSchema* values) {
-  std::string schema = row_schema(values);
-  if (format == FileFormat::kAvro) return std::make_unique<AvroFormat>(std::move(schema), codec);
-  TRIBUTARY_ASSIGN(ValueSchema rows, ValueSchema::read_rows(schema));
-  TRIBUTARY_ASSIGN(ParquetSchema columns, ParquetSchema::make(std::move(rows)));
+  if (format == FileFormat::kAvro) return std::make_unique<AvroFormat>(row_schema(values), codec);
+  TRIBUTARY_ASSIGN(ParquetSchema columns, ParquetSchema::make(row_types(values)));
   return std::make_unique<ParquetFormat>(std::move(columns), codec);
 }
 

@@ -133,7 +133,7 @@ Status read_avro_rows(ByteView block, int64_t count, const ValueSchema& schema, 
   return count == 0 && in.empty() ? Status{} : malformed_part("a block");
 }
 
-Status read_avro_places(CheckedInput in, size_t memory_limit, const VisitRow& visit) {
+Status read_avro_places(CheckedInput in, size_t memory_limit, ReadHead read_head, const VisitRow& visit) {
   std::map<std::string_view, std::string_view> head;
   while (int64_t count = in.take_long()) {
     for (; count > 0 && in.ok(); --count) {
@@ -142,7 +142,7 @@ Status read_avro_places(CheckedInput in, size_t memory_limit, const VisitRow& vi
     }
   }
   const ByteView marker = in.take(kSyncMarkerSize);
-  const auto schema = ValueSchema::read_rows(head["avro.schema"]);
+  const auto schema = read_head(head["avro.schema"]);
   if (!in.ok() || !schema ||
       !std::ranges::equal(schema->types[schema->root].fields | std::views::take(kPlaceFields.size()),
                           kPlaceFields, {}, &ValueSchema::Field::name))
@@ -159,10 +159,10 @@ Status read_avro_places(CheckedInput in, size_t memory_limit, const VisitRow& vi
 
 }  // namespace
 
-Status read_row_places(ByteView file, size_t memory_limit, const VisitRow& visit) {
+Status read_row_places(ByteView file, size_t memory_limit, ReadHead read_head, const VisitRow& visit) {
   CheckedInput in(file);
   const std::string_view magic = as_text(in.take(4));
-  if (magic == "Obj\x01") return read_avro_places(in, memory_limit, visit);
+  if (magic == "Obj\x01") return read_avro_places(in, memory_limit, read_head, visit);
   if (magic == "PAR1") return read_parquet_places(file, memory_limit, visit);
   return fail(Errc::kCorruption, "it is neither Avro nor Parquet");
 }

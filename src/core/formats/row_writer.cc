@@ -34,10 +34,19 @@ void put_headers(std::vector<uint8_t>& out, const wire::RecordView& record) {
   put_long(out, 0);
 }
 
+std::string_view last_column(const ValueSchema& values) {
+  return values.is_beside_bytes ? "typed_value" : "unparsed";
+}
+
 }  // namespace
 
 std::string row_schema(const ValueSchema* values) {
-  constexpr std::string_view kUnparsed = R"(,{"name":"unparsed","type":["null","bytes"],"default":null})";
+  constexpr std::string_view kBytes = R"("bytes")";
+  const bool is_beside = values != nullptr && values->is_beside_bytes;
+  const std::string last = values == nullptr
+                               ? ""
+                               : fmt::format(R"(,{{"name":"{}","type":["null",{}],"default":null}})",
+                                             last_column(*values), is_beside ? values->text : kBytes);
   return fmt::format(
       R"({{"type":"record","name":"{}","fields":[{{"name":"topic","type":"string"}},)"
       R"({{"name":"partition","type":"int"}},{{"name":"offset","type":"long"}},)"
@@ -45,7 +54,30 @@ std::string row_schema(const ValueSchema* values) {
       R"({{"name":"key","type":["null","bytes"]}},{{"name":"value","type":["null",{}]}},)"
       R"({{"name":"headers","type":{{"type":"array","items":{{"type":"record","name":"{}","fields":[)"
       R"({{"name":"key","type":"string"}},{{"name":"value","type":["null","bytes"]}}]}}}}}}{}]}})",
-      kRowName, values ? values->text : R"("bytes")", kHeaderName, values ? kUnparsed : "");
+      kRowName, values != nullptr && !is_beside ? values->text : kBytes, kHeaderName, last);
+}
+
+ValueSchema row_types(const ValueSchema* values) {
+  using Kind = ValueSchema::Kind;
+  using Use = ValueSchema::Use;
+  ValueSchema rows{.types = values != nullptr ? values->types : std::vector<ValueSchema::Type>()};
+  const Use text{rows.add({Kind::kString})}, bytes{rows.add({Kind::kBytes}), 0};
+  const Use typed = values != nullptr ? Use{values->root, 0} : bytes;
+  const bool is_beside = values != nullptr && values->is_beside_bytes;
+  const Use header{rows.add({Kind::kRecord, {{"key", text}, {"value", bytes}}})};
+  ValueSchema::Type row{
+      Kind::kRecord,
+      {{"topic", text},
+       {"partition", {rows.add({Kind::kInt})}},
+       {"offset", {rows.add({Kind::kLong})}},
+       {"timestamp",
+        {rows.add({.kind = Kind::kLong, .logical = ValueSchema::Logical::kTimestamp, .scale = 3})}},
+       {"key", bytes},
+       {"value", is_beside ? bytes : typed},
+       {"headers", {rows.add({.kind = Kind::kArray, .items = header})}}}};
+  if (values != nullptr) row.fields.push_back({std::string(last_column(*values)), is_beside ? typed : bytes});
+  rows.root = rows.add(std::move(row));
+  return rows;
 }
 
 RowWriter::RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values, Encode encode)
@@ -60,14 +92,16 @@ void RowWriter::write(const wire::BatchView& batch, const wire::RecordView& reco
   put_long(out, batch.base_offset() + record.offset_delta);
   put_long(out, wire::timestamp_of(batch, record));
   put_nullable_bytes(out, record.key);
-  if (!values_) {
+  if (!values_ || values_->is_beside_bytes) {
     put_nullable_bytes(out, record.value);
-    return put_headers(out, record);
+    put_headers(out, record);
+    if (!values_) return;
   }
   put_long(out, record.value ? 1 : 0);
   const bool fits =
       !record.value || (encode_ ? encode_(record, out) : encoder_.encode(*record.value, *values_, out));
   if (!fits) out.back() = 0;  // null after all
+  if (values_->is_beside_bytes) return;
   put_headers(out, record);
   put_nullable_bytes(out, fits ? std::nullopt : record.value);
   if (!fits) ++unparsed_;

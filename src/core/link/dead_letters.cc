@@ -10,25 +10,6 @@ constexpr std::string_view kHeaderPrefix = "__connect.errors.";
 
 }  // namespace
 
-std::string why_unparsable(const wire::RecordView& record, std::string_view topic, schema::Catalog* catalog) {
-  const auto framed = schema::unframe(record, schema::Part::kValue);
-  if (!framed) return "the value is not valid JSON";
-  const auto because = [&](std::string_view what, std::string_view reason) {
-    return fmt::format("the value names schema {}, which {}: {:.500}", schema::to_text(framed->schema), what,
-                       reason);
-  };
-  if (catalog == nullptr) return because("is unknown", "there is no schema registry to ask");
-  const auto found = catalog->find(framed->schema, schema::subject_of(topic, schema::Part::kValue));
-  if (!found)
-    return because(found.error().code == Errc::kNotFound ? "is unknown" : "cannot be used",
-                   found.error().message);
-  std::vector<uint8_t> joined;
-  std::string json;
-  const Status decoded = (*found)->to_json(framed->data(joined), json);
-  if (!decoded) return because("does not decode it", decoded.error().message);
-  return because("decodes it", "the filter could not read it");
-}
-
 std::vector<std::vector<uint8_t>> write_dead_letters(const SourceKey& source, const wire::BatchView& batch,
                                                      const std::vector<DeadLetter>& letters) {
   const wire::BatchOptions options{.codec = wire::Codec(batch.codec_id())};

@@ -13,9 +13,6 @@ struct DeadLetter {
   std::string why;
 };
 
-// Says why a filter could not read the fields of the record's value. `catalog` may be null.
-std::string why_unparsable(const wire::RecordView& record, std::string_view topic, schema::Catalog* catalog);
-
 // Returns batches for a produce request. Each has a moderate size, unless a single record is larger. The
 // records are unchanged, with headers that say where they were and why they are here. These have Kafka
 // Connect's names, and replace those of an earlier failure.

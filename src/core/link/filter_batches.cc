@@ -1,5 +1,7 @@
 #include "tributary/link/filter_batches.h"
 
+#include "tributary/schema/catalog.h"
+
 #include "tributary/wire/batch_rewrite.h"
 
 namespace tributary::link {
@@ -49,10 +51,29 @@ class Output {
   TimestampMs base_timestamp_ = kNoTimestamp;  // for link/witness.h
 };
 
+// The source may not have read its newest schemas yet. So it passes on a key with an unknown id, and the
+// target decides.
+class DoubtingCatalog final : public schema::Catalog {
+ public:
+  explicit DoubtingCatalog(schema::Catalog* known) : known_(known) {}
+
+  Result<schema::SchemaPtr> find(const schema::SchemaName& name, std::string_view subject) override {
+    auto found = known_->find(name, subject);
+    if (!found && found.error().code == Errc::kNotFound && name != schema::SchemaName(0))
+      found.error().code = Errc::kInvalidArgument;
+    return found;
+  }
+
+ private:
+  schema::Catalog* known_;
+};
+
 }  // namespace
 
 size_t filter_batches(ByteView batches, const Filter& filter, int32_t partition, size_t inflated_limit,
                       RecordSelector& selector, std::vector<uint8_t>& out, TopicSchemas schemas) {
+  DoubtingCatalog catalog(schemas.catalog);
+  if (schemas.catalog != nullptr) schemas.catalog = &catalog;
   const RecordSelector::Selection question{
       .filter = &filter, .partition = partition, .inflated_limit = inflated_limit, .schemas = schemas};
   Output output(out);

@@ -1,11 +1,11 @@
 #include "filter_parser.h"
-#include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/schema/numbers.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace tributary::link {
 namespace {
@@ -41,14 +41,16 @@ constexpr std::array kComparators{
     Comparator{">", Test::kGreater}, Comparator{">=", Test::kGreaterEqual},
 };
 
-bool is_number(Source source) { return source == Source::kTimestamp || source == Source::kPartition; }
+bool is_number(Source source) {
+  return source == Source::kTimestamp || source == Source::kPartition || source == Source::kOffset;
+}
 bool is_text(Source source) {
   return source == Source::kKey || source == Source::kValue || source == Source::kHeader;
 }
 
 // Returns the operand's type: 't' text, 'n' number, 'b' boolean, or 0 if it depends on the record.
 char kind_of(const Operand& operand) {
-  if (is_number(operand.source)) return 'n';
+  if (is_number(operand.source) || operand.is_read_as_number) return 'n';
   if (is_text(operand.source)) return 't';
   if (operand.source == Source::kJson) return 0;
   if (operand.is_text_constant()) return 't';
@@ -60,34 +62,23 @@ std::string shown(const Token& token) {
   return fmt::format("'{}'", token.text);
 }
 
-std::string pattern_of_escape(uint32_t code) {
-  if (code <= 0xffff) return fmt::format(R"(\\u{:04x})", code);
-  return pattern_of_escape(0xd800 + ((code - 0x10000) >> 10)) + pattern_of_escape(0xdc00 + (code & 0x3ff));
-}
-
-// Matches UTF-8 text in any case, also as writers of JSON escape it.
-std::string pattern_of_text(std::string_view text) {
-  std::string pattern = "(?i)";
-  while (!text.empty()) {
-    const auto lead = static_cast<uint8_t>(text.front());
-    const int ones = std::countl_one(lead);
-    const std::string character(text.substr(0, static_cast<size_t>(std::max(ones, 1))));
-    text.remove_prefix(character.size());
-    uint32_t code = lead & (0x7fu >> ones);
-    for (const char next : character.substr(1)) code = code << 6 | (next & 0x3f);
-    pattern += std::isalnum(lead) != 0
-                   ? character
-                   : fmt::format(R"((?:\\?{}|{}))", re2::RE2::QuoteMeta(character), pattern_of_escape(code));
-  }
-  return pattern;
-}
-
 Result<std::unique_ptr<const re2::RE2>> compile_regex(const std::string& pattern, size_t column) {
   re2::RE2::Options options(re2::RE2::Quiet);
   options.set_max_mem(kRegexMemory);
   auto regex = std::make_unique<const re2::RE2>(pattern, options);
   if (regex->ok()) return regex;
   return filter_fault(column, fmt::format("invalid regular expression: {}", regex->error()));
+}
+
+Result<Condition> search_for(Test test, Operand text, size_t column) {
+  if (!is_utf8(text.name)) return filter_fault(column, "contains needs text in UTF-8");
+  Condition condition;
+  condition.test = test;
+  TRIBUTARY_ASSIGN(condition.regex, compile_regex("(?i)" + re2::RE2::QuoteMeta(text.name), column));
+  condition.may_be_escaped = !std::ranges::all_of(text.name, [](uint8_t c) { return std::isalnum(c) != 0; });
+  condition.may_be_number = is_there(schema::number_of_text(text.name));
+  condition.right = std::move(text);
+  return condition;
 }
 
 }  // namespace
@@ -180,13 +171,8 @@ Result<Condition> FilterParser::sample() {
 
 Result<Condition> FilterParser::contains() {
   const size_t column = token_.column;
-  Condition condition;
-  condition.test = Test::kContains;
-  TRIBUTARY_ASSIGN(condition.right, named(Source::kConstant));
-  if (const auto number = parse_number<int64_t>(condition.right.name)) condition.right.constant = *number;
-  if (!is_utf8(condition.right.name)) return filter_fault(column, "contains() needs text in UTF-8");
-  TRIBUTARY_ASSIGN(condition.regex, compile_regex(pattern_of_text(condition.right.name), column));
-  return condition;
+  TRIBUTARY_ASSIGN(Operand text, named(Source::kConstant));
+  return search_for(Test::kContains, std::move(text), column);
 }
 
 Result<Condition> FilterParser::comparison(Operand left) {
@@ -196,6 +182,7 @@ Result<Condition> FilterParser::comparison(Operand left) {
   if (at("in")) return one_of(std::move(left));
   if (at("=~")) return matches(std::move(left));
   if (at("starts_with")) return starts_with(std::move(left));
+  if (at("contains")) return field_contains(std::move(left));
   const char kind = kind_of(left);
   Condition condition;
   if (at("exists")) {
@@ -269,6 +256,17 @@ Result<Condition> FilterParser::starts_with(Operand left) {
   return condition;
 }
 
+Result<Condition> FilterParser::field_contains(Operand left) {
+  TRIBUTARY_TRY(check_text(left, "contains"));
+  TRIBUTARY_TRY(advance());
+  const size_t column = token_.column;
+  TRIBUTARY_ASSIGN(Operand text, operand());
+  if (!text.is_text_constant()) return filter_fault(column, "contains needs a string in quotes");
+  TRIBUTARY_ASSIGN(Condition condition, search_for(Test::kFieldContains, std::move(text), column));
+  condition.left = std::move(left);
+  return condition;
+}
+
 Status FilterParser::check_text(const Operand& operand, std::string_view what) const {
   const char kind = kind_of(operand);
   if (kind == 0 || kind == 't') return {};
@@ -291,6 +289,10 @@ Result<Operand> FilterParser::operand() {
     found.source = Source::kTimestamp;
   } else if (at("partition")) {
     found.source = Source::kPartition;
+  } else if (at("offset")) {
+    found.source = Source::kOffset;
+  } else if (at("number")) {
+    return read_as_number();
   } else if (at("header")) {
     return named(Source::kHeader);
   } else if (at("json")) {
@@ -307,35 +309,36 @@ Result<Operand> FilterParser::named(Source source) {
   TRIBUTARY_TRY(expect("("));
   if (token_.kind != TokenKind::kText)
     return filter_fault(token_.column, fmt::format("expected a name in quotes, not {}", shown(token_)));
-  if (source == Source::kJson && !token_.text.empty() && !token_.text.starts_with('/'))
-    return filter_fault(token_.column, "a JSON path must begin with /");
   Operand found;
   found.source = source;
   found.name = token_.text;
-  if (source == Source::kJson) found.path = steps_of(found.name);
+  if (found.is_field() && !found.name.empty() && !found.name.starts_with('/'))
+    return filter_fault(token_.column, "a JSON path must begin with /");
+  if (found.is_field()) found.path = steps_of(found.name);
   TRIBUTARY_TRY(advance());
   TRIBUTARY_TRY(expect(")"));
   return found;
 }
 
+Result<Operand> FilterParser::read_as_number() {
+  TRIBUTARY_TRY(advance());
+  TRIBUTARY_TRY(expect("("));
+  if (!at("json") && !at("key") && !at("value") && !at("header"))
+    return filter_fault(token_.column,
+                        fmt::format("expected json(…), key, value or header(…), not {}", shown(token_)));
+  TRIBUTARY_ASSIGN(Operand found, operand());
+  TRIBUTARY_TRY(expect(")"));
+  found.is_read_as_number = true;
+  return found;
+}
+
 Result<Operand> FilterParser::number() {
-  const char* begin = token_.text.data();
-  const char* end = begin + token_.text.size();
   Operand found;
-  int64_t whole = 0;
-  uint64_t large = 0;
-  double real = 0;
-  if (const auto read = std::from_chars(begin, end, whole); read.ec == std::errc() && read.ptr == end) {
-    found.constant = whole;
-  } else if (const auto wide = std::from_chars(begin, end, large);
-             wide.ec == std::errc() && wide.ptr == end) {
-    found.constant = large;
-  } else if (const auto other = std::from_chars(begin, end, real);
-             other.ec == std::errc() && other.ptr == end) {
-    found.constant = real;
-  } else {
+  found.name = token_.text;
+  found.constant = schema::number_of_text(found.name);
+  if (!is_there(found.constant))
     return filter_fault(token_.column, fmt::format("{} is not a number", shown(token_)));
-  }
+  if (std::holds_alternative<schema::LongNumber>(found.constant)) found.constant = schema::LongNumber();
   TRIBUTARY_TRY(advance());
   return found;
 }

@@ -26,9 +26,11 @@ class FilterParser {
   Result<Condition> one_of(Operand left);
   Result<Condition> matches(Operand left);
   Result<Condition> starts_with(Operand left);
+  Result<Condition> field_contains(Operand left);
   Result<Operand> operand();
   Result<Operand> named(Source source);
   Result<Operand> number();
+  Result<Operand> read_as_number();
   // Fails if the operand can never be a text. The comparison would never hold, so this is a mistake.
   Status check_text(const Operand& operand, std::string_view what) const;
   template <typename Next>

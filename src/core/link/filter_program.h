@@ -11,14 +11,17 @@
 
 namespace tributary::link {
 
-enum class Source { kConstant, kKey, kValue, kHeader, kJson, kTimestamp, kPartition };
+enum class Source { kConstant, kKey, kValue, kHeader, kJson, kTimestamp, kPartition, kOffset };
 
 struct Operand {
   Source source = Source::kConstant;
   std::string name;                              // of a header, a JSON pointer, or the text of a constant
-  FilterValue constant;                          // for a text, see `name`
+  FilterValue constant;                          // for a text or a long number, see `name`
   std::optional<std::vector<std::string>> path;  // the steps of the pointer; null if an escape is invalid
 
+  bool is_read_as_number = false;
+
+  bool is_field() const { return source == Source::kJson; }
   bool is_text_constant() const {
     return source == Source::kConstant && std::holds_alternative<std::string_view>(constant);
   }
@@ -40,7 +43,8 @@ enum class Test {
   kStartsWith,
   kExists,
   kSample,
-  kContains,  // `regex` somewhere in the record, or the number `right` in binary
+  kContains,       // the text `right`, which `regex` matches, somewhere in the record
+  kFieldContains,  // the same in `left`
 };
 
 struct Condition {
@@ -51,6 +55,8 @@ struct Condition {
   std::vector<Operand> others;
   std::unique_ptr<const re2::RE2> regex;
   uint64_t one_in = 1;
+  bool may_be_escaped = false;  // the sought text has characters that writers of JSON may escape
+  bool may_be_number = false;   // it may be a number that a record has in binary
 };
 
 struct FilterProgram {

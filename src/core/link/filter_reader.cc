@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "tributary/formats/json_numbers.h"
+#include "tributary/schema/numbers.h"
+
 namespace tributary::link {
 namespace {
 
@@ -31,6 +34,7 @@ void FilterReader::begin(const FilteredRecord& record) {
   record_ = &record;
   failure_.reset();
   value_ = Value::kUnread;
+  has_undecoded_part_ = false;
   texts_.clear();
   schemas_.keep_few();
 }
@@ -44,15 +48,25 @@ FilterValue FilterReader::field(const Operand& pointer) {
   const bool is_member = pointer.path && pointer.path->size() == 1 && root_.is_object();
   const auto error =
       is_member ? root_.at_key(pointer.path->front()).get(found) : root_.at_pointer(pointer.name).get(found);
-  return error == simdjson::SUCCESS ? value_of(found) : FilterValue();
+  if (error != simdjson::SUCCESS) return {};
+  if (value_ == Value::kExactJson && found.type() == simdjson::dom::element_type::DOUBLE)
+    return schema::number_of_text(numbers_[static_cast<size_t>(found.get_double().value_unsafe())]);
+  return value_of(found);
+}
+
+bool FilterReader::read_exactly() {
+  if (value_ != Value::kJson || !formats::may_have_long_numbers(source_)) return false;
+  value_ = parse_exactly();
+  return true;
 }
 
 std::string_view FilterReader::decoded(schema::Part part) {
   std::vector<uint8_t> joined;
   const std::optional<Typed> found = typed(part, joined);
-  json_.clear();
-  return found && found->schema != nullptr && found->schema->to_json(found->data, json_) ? json_
-                                                                                         : std::string_view();
+  decoded_.clear();
+  const bool is_decoded = found && found->schema != nullptr && found->schema->to_json(found->data, decoded_);
+  if (found && !is_decoded && part == schema::Part::kValue) has_undecoded_part_ = true;
+  return decoded_;
 }
 
 std::optional<FilterReader::Typed> FilterReader::typed(schema::Part part, std::vector<uint8_t>& joined) {
@@ -61,6 +75,7 @@ std::optional<FilterReader::Typed> FilterReader::typed(schema::Part part, std::v
   if (!framed) return std::nullopt;
   const auto found = schemas_.find(record_->schemas, part, framed->schema);
   if (found) return Typed{*found, framed->data(joined)};
+  has_undecoded_part_ |= found.error().code == Errc::kInvalidArgument;
   if (!schema::is_verdict(found.error())) {
     failure_ = Verdict::kUndecided;
     why_undecided_ = found.error();
@@ -91,7 +106,15 @@ FilterReader::Value FilterReader::parse(ByteView json, ByteView surroundings) {
     std::ranges::copy(json, padded_.begin());
     text = padded_.data();
   }
-  return parser_.parse(text, json.size(), false).get(root_) == simdjson::SUCCESS ? Value::kJson : give_up();
+  source_ = as_text(json);
+  const simdjson::error_code error = parser_.parse(text, json.size(), false).get(root_);
+  if (error == simdjson::NUMBER_ERROR) return parse_exactly();
+  return error == simdjson::SUCCESS ? Value::kJson : give_up();
+}
+
+FilterReader::Value FilterReader::parse_exactly() {
+  const simdjson::padded_string text(formats::set_numbers_aside(source_, numbers_));
+  return parser_.parse(text).get(root_) == simdjson::SUCCESS ? Value::kExactJson : give_up();
 }
 
 FilterReader::Value FilterReader::give_up() {

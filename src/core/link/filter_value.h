@@ -2,6 +2,7 @@
 // byte.
 #pragma once
 #include <compare>
+#include <optional>
 
 #include "tributary/schema/seeker.h"
 
@@ -14,5 +15,9 @@ bool is_true(const FilterValue& value);
 // Returns unordered for different types, booleans, missing values and NaN.
 std::partial_ordering compare(const FilterValue& left, const FilterValue& right);
 bool equal(const FilterValue& left, const FilterValue& right);
+// Returns whether `rounded` is a double so close to `other` that the digits which it has lost would decide.
+bool is_too_close(const FilterValue& rounded, const FilterValue& other);
+// Returns the digits of a number, or nothing.
+std::optional<std::string> digits_of(const FilterValue& value);
 
 }  // namespace tributary::link

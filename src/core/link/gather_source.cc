@@ -404,6 +404,7 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
                                       end_};
   selection.schemas = {known_.catalog, key_.topic};
   selection.keeps_tombstones = known_.keeps_tombstones;
+  selection.removes_added_keys = flow_->replay.has_value();
   if (flow_->replay) selection.times = flow_->replay->times;
   if (flow_->replay && flow_->replay->placement.spreads())
     selection.share = {&flow_->replay->placement, home_.partition.name().topic,
@@ -468,7 +469,8 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
     dead_letters_ = write_dead_letters(key_, batch, letters);
     return {Kind::kDeadLetter, -1, fmt::format("{} records are for the dead letter topic", letters.size())};
   }
-  counters_.unparsable.add_unshared(home_.selector.unparsable());
+  counters_.unparsable.add_unshared(home_.selector.unparsable().count);
+  if (home_.selector.unparsable().count > 0) unparsable_example_ = home_.selector.unparsable().example();
   stage(batch, letters.empty());
   return {};
 }
@@ -476,7 +478,7 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
 std::vector<DeadLetter> GatherSource::unusable(const wire::BatchView& batch) const {
   std::vector<DeadLetter> letters;
   for (const wire::RecordView& record : home_.selector.dead_letters())
-    letters.push_back({record, why_unparsable(record, key_.topic, known_.catalog)});
+    letters.push_back({record, why_unparsable(record, {known_.catalog, key_.topic})});
   for (const wire::RecordView& record : home_.selector.kept()) {
     if (auto why = home_.stage.objection(batch, record, flow_->timestamps))
       letters.push_back({record, std::move(*why)});
@@ -487,7 +489,7 @@ std::vector<DeadLetter> GatherSource::unusable(const wire::BatchView& batch) con
 void GatherSource::stage(const wire::BatchView& batch, bool all_usable) {
   std::span<const wire::RecordView> rest = home_.selector.kept();
   const auto all = static_cast<size_t>(batch.record_count());
-  const bool whole = all_usable && takes_whole(batch);
+  const bool whole = all_usable && !home_.selector.has_changed_records() && takes_whole(batch);
   uint64_t kept = 0;
   for (OriginPaths::Range& range : origins_.of(batch)) {
     const auto end = std::ranges::partition_point(rest, [&](const wire::RecordView& record) {

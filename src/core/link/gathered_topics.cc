@@ -17,6 +17,12 @@ std::optional<std::string_view> source_of(std::string_view into, std::string_vie
   return topic.substr(std::min(at, topic.size()), (topic.size() - fixed) / marks);
 }
 
+std::string name_for(const std::string& into, std::string_view source) {
+  FlowDefinition flow;
+  flow.into = into;
+  return destination_of(LinkDefinition(), flow, source);
+}
+
 }  // namespace
 
 void GatheredTopics::add(const LinkDefinition& link) {
@@ -30,11 +36,13 @@ void GatheredTopics::add(const LinkDefinition& link) {
 bool GatheredTopics::contains(std::string_view topic) const {
   return std::ranges::any_of(all_, [&](const Into& into) {
     const auto source = source_of(into.name, topic);
-    if (!source) return into.name == topic;
-    LinkDefinition link;
-    FlowDefinition flow;
-    flow.into = into.name;
-    return into.sources.match(*source) && destination_of(link, flow, *source) == topic;
+    return source ? into.sources.match(*source) && name_for(into.name, *source) == topic : into.name == topic;
+  });
+}
+
+bool GatheredTopics::gathers(std::string_view source, std::string_view topic) const {
+  return std::ranges::any_of(all_, [&](const Into& into) {
+    return name_for(into.name, source) == topic && into.sources.match(source);
   });
 }
 

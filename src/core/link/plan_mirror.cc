@@ -7,6 +7,7 @@
 #include "topic_settings.h"
 #include "tributary/config/validate.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::link {
 namespace {
@@ -139,6 +140,13 @@ MirrorSettings Planner::settings_for(const PlannedTopic& planned, MirrorTopic& r
   MirrorSettings settings =
       mirror_settings(link_.flows[planned.flow], planned.there, here_.defaults, may_keep_more);
   record.has_own_retention |= settings.has_own_retention;
+  for (const std::string name : {"schema.validation.key", "schema.validation.value"}) {
+    if (has_schemas_flow(link_)) break;
+    if (const auto demand = settings.values.extract(name); demand && demand.mapped() != "none")
+      settings.add_remark(fmt::format("{} is not copied, because the link copies no schemas", name));
+    if (auto own = own_setting(planned.into, name)) settings.values[name] = *own;
+  }
+  if (planned.into == wire::kSchemasTopic) settings.values["flush.messages"] = "1";
   // A topic that has failed back will be the original again, on disks that were made for its retention.
   if (here_.image.find_topic(planned.into) && !planned.lineage.empty() &&
       planned.lineage.back().cluster_id == here_.cluster_id) {

@@ -1,6 +1,7 @@
 #include "tributary/link/record_selector.h"
 
 #include "tributary/link/placement.h"
+#include "tributary/wire/letter_headers.h"
 
 namespace tributary::link {
 namespace {
@@ -12,7 +13,9 @@ constexpr size_t kInflatedKept = 4 << 20;  // more memory than this is freed bef
 Status RecordSelector::select(const wire::BatchView& batch, const Selection& question) {
   kept_.clear();
   dead_letters_.clear();
-  seen_ = unparsable_ = 0;
+  rewritten_.clear();
+  seen_ = 0;
+  unparsable_ = {};
   scratch_.forget_schemas();  // a selector lives long, and schemas can be deleted
   if (inflated_.capacity() > kInflatedKept) std::vector<uint8_t>().swap(inflated_);
   TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, inflated_, question.inflated_limit));
@@ -42,14 +45,29 @@ bool RecordSelector::judge(const wire::BatchView& batch, const wire::RecordView&
     } else {
       verdict = question.filter->evaluate(filtered, scratch_);
     }
+    if (verdict == Verdict::kUnparsable) unparsable_.add(filtered);
   }
   if (verdict == Verdict::kUnparsable) {
-    ++unparsable_;
     if (question.unparsable == Unparsable::kKeep) verdict = Verdict::kKeep;
     if (question.unparsable == Unparsable::kDeadLetter) dead_letters_.push_back(record);
   }
-  if (verdict == Verdict::kKeep) kept_.push_back(record);
+  if (verdict == Verdict::kKeep)
+    kept_.push_back(question.removes_added_keys ? without_added_key(record) : record);
   return verdict != Verdict::kUndecided;
+}
+
+wire::RecordView RecordSelector::without_added_key(const wire::RecordView& record) {
+  if (record.header_count == 0) return record;
+  auto headers = wire::decode_headers(record).value_or(std::vector<wire::Header>());
+  if (std::erase_if(headers, [](const wire::Header& one) { return one.key == wire::kAddedKeyHeader; }) == 0)
+    return record;
+  wire::BatchBuilder builder({});
+  builder.append(0, std::nullopt, record.value, headers);
+  const ByteView batch = rewritten_.emplace_front(builder.build());
+  wire::RecordView changed = wire::RecordIterator(batch.subspan(wire::kBatchHeaderSize), 1).next().value();
+  changed.timestamp_delta = record.timestamp_delta;
+  changed.offset_delta = record.offset_delta;
+  return changed;
 }
 
 }  // namespace tributary::link

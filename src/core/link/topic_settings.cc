@@ -13,7 +13,7 @@
 namespace tributary::link {
 namespace {
 
-constexpr std::array<std::string_view, 20> kMirroredConfigs{"cleanup.policy",
+constexpr std::array<std::string_view, 22> kMirroredConfigs{"cleanup.policy",
                                                             "compression.gzip.level",
                                                             "compression.lz4.level",
                                                             "compression.type",
@@ -30,6 +30,8 @@ constexpr std::array<std::string_view, 20> kMirroredConfigs{"cleanup.policy",
                                                             "min.compaction.lag.ms",
                                                             "retention.bytes",
                                                             "retention.ms",
+                                                            "schema.validation.key",
+                                                            "schema.validation.value",
                                                             "segment.bytes",
                                                             "segment.jitter.ms",
                                                             "segment.ms"};

@@ -29,9 +29,9 @@ Result<SchemaPtr> parse_as(Type type, std::string_view text, std::vector<Import>
     case Type::kAvro:
       return parse_avro(text, std::move(imports), is_stored);
     case Type::kProtobuf:
-      return protobuf::parse(text, std::move(imports));
+      return protobuf::parse(text, std::move(imports), is_stored);
     case Type::kJson:
-      return json_schema::parse(text, std::move(imports));
+      return json_schema::parse(text, std::move(imports), is_stored);
   }
   return fail(Errc::kUnsupported, "this type of schema is unknown");
 }

@@ -1,6 +1,9 @@
 #include "tributary/share/letters.h"
 
+#include <fmt/format.h>
+
 #include "tributary/base/assert.h"
+#include "tributary/wire/letter_headers.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::share {
@@ -8,6 +11,8 @@ namespace {
 
 constexpr size_t kFullLetterBatch = 256 << 10;
 constexpr std::string_view kLetterPrefix = "__dlq.errors.";
+constexpr std::string_view kTooLargeForLetter = "The record is too large for this topic's max.message.bytes.";
+constexpr std::string_view kGoneForLetter = "The record has been deleted, or cannot be decoded.";
 
 // Finds records by ascending offsets. A batch that cannot be decoded has none: it may be why its records
 // failed.
@@ -47,7 +52,7 @@ class OriginalFinder {
 };
 
 void add_letter(wire::BatchBuilder& batch, const LetterOrigin& origin, const Failed& failed, Offset offset,
-                const wire::RecordView* original) {
+                const wire::RecordView* original, LetterForm form) {
   const bool is_rejected = failed.is_rejected || failed.deliveries < origin.delivery_limit;
   const std::string partition = std::to_string(origin.partition), place = std::to_string(offset),
                     deliveries = std::to_string(failed.deliveries);
@@ -64,8 +69,19 @@ void add_letter(wire::BatchBuilder& batch, const LetterOrigin& origin, const Fai
        {"__dlq.errors.message",
         as_bytes(std::string_view(is_rejected ? "Offset rejected by client."
                                               : "Offset delivery count exceeded the threshold."))}});
-  batch.append(origin.now, original != nullptr ? original->key : std::nullopt,
-               original != nullptr ? original->value : std::nullopt, headers);
+  if (original == nullptr && origin.copies_records)
+    headers.push_back({wire::kOmittedRecordHeader,
+                       as_bytes(form == LetterForm::kOneBare ? kTooLargeForLetter : kGoneForLetter)});
+  if (original != nullptr && !original->key && !original->value)
+    headers.push_back({wire::kEmptyRecordHeader, as_bytes(std::string_view("true"))});
+  std::optional<ByteView> key = original != nullptr ? original->key : std::nullopt;
+  std::string added_key;
+  if (!key && origin.needs_keys) {
+    added_key = fmt::format("{}:{}:{}:{}", origin.group, origin.topic, partition, place);
+    key = as_bytes(added_key);
+    headers.push_back({wire::kAddedKeyHeader, as_bytes(std::string_view("true"))});
+  }
+  batch.append(origin.now, key, original != nullptr ? original->value : std::nullopt, headers);
 }
 
 }  // namespace
@@ -73,7 +89,8 @@ void add_letter(wire::BatchBuilder& batch, const LetterOrigin& origin, const Fai
 Letters write_letters(const LetterOrigin& origin, std::span<const Failed> failed, const Originals& originals,
                       LetterForm form) {
   TRIBUTARY_ASSERT(!failed.empty() && failed.front().first < originals.until);
-  wire::BatchBuilder batch({});
+  wire::BatchBuilder batch(
+      {.codec = form == LetterForm::kOneCompressed ? wire::Codec::kZstd : wire::Codec::kNone});
   OriginalFinder finder(form == LetterForm::kOneBare ? Originals() : originals);
   const auto has_room = [&] {
     return batch.empty() || (form == LetterForm::kMany && batch.size_so_far() < kFullLetterBatch);
@@ -82,7 +99,7 @@ Letters write_letters(const LetterOrigin& origin, std::span<const Failed> failed
   for (Failed some : failed) {
     Offset offset = some.first;
     for (; offset <= some.last && offset < originals.until && has_room(); ++offset)
-      add_letter(batch, origin, some, offset, finder.find(offset));
+      add_letter(batch, origin, some, offset, finder.find(offset), form);
     if (offset == some.first) break;
     some.last = offset - 1;
     letters.written.push_back(some);

@@ -15,15 +15,15 @@ bool was_skipped(const auto& range) { return range.state == RecordState::kArchiv
 }  // namespace
 
 // One fetch of one member. Its steps return false when it must not go on to later offsets.
-class Window::Acquisition {
+class Window::Acquirer {
  public:
-  Acquisition(Window& window, const Wish& wish, const Terms& terms)
+  Acquirer(Window& window, const Wish& wish, const Terms& terms)
       : window_(window), wish_(wish), terms_(terms), left_(wish.records), is_exact_(wish.is_exact) {}
 
   bool take(Offset first, Offset last) {
     return left_ > 0 && take_again(first, last) && take_new(std::max(first, window_.end()), last);
   }
-  std::vector<Acquired> result() && { return std::move(acquired_); }
+  Acquisition result() && { return {std::move(acquired_), is_throttled_ || is_held_back_}; }
 
  private:
   bool take_again(Offset first, Offset last) {
@@ -46,10 +46,11 @@ class Window::Acquisition {
   // kills its consumer does not take its neighbours along.
   bool admits(const Range& range) {
     const int32_t threshold = std::max(2, (terms_.delivery_limit + 1) / 2);
-    const bool is_last = terms_.delivery_limit > 2 && range.deliveries >= terms_.delivery_limit - 1;
+    const bool is_last = range.deliveries > 0 && range.deliveries >= terms_.delivery_limit - 1;
     if (is_throttled_) return !is_last && range.origin == last_origin_;
-    if (range.deliveries < threshold) return true;
-    if (!acquired_.empty()) return false;
+    if (range.deliveries < threshold && !is_last) return true;
+    is_held_back_ = acquired_.empty() && wish_.has_others;
+    if (!acquired_.empty() || wish_.has_others) return false;
     const int64_t part =
         is_last ? 1 : std::max(1, range.origin_size >> std::min(range.deliveries - threshold + 1, 31));
     left_ = is_exact_ ? std::min(left_, part) : part;
@@ -107,7 +108,7 @@ class Window::Acquisition {
   const Terms& terms_;
   int64_t left_;
   bool is_exact_;
-  bool is_throttled_ = false;
+  bool is_throttled_ = false, is_held_back_ = false;
   bool has_new_ = false;
   Offset last_origin_ = 0;
   std::vector<Acquired> acquired_;
@@ -138,10 +139,10 @@ std::optional<Offset> Window::next_offset(const Terms& terms) const {
   return end() - start_ < terms.most_locks ? std::optional(end()) : std::nullopt;
 }
 
-std::vector<Acquired> Window::acquire(Offset from, std::span<const LogBatch> batches, const Wish& wish,
-                                      const Terms& terms) {
+Acquisition Window::acquire(Offset from, std::span<const LogBatch> batches, const Wish& wish,
+                            const Terms& terms) {
   TRIBUTARY_ASSERT(from <= end(), "records before {} would be skipped", from);
-  Acquisition acquisition(*this, wish, terms);
+  Acquirer acquisition(*this, wish, terms);
   for (const LogBatch& batch : batches) {
     if (batch.last < from) continue;
     if (const Offset last_gone = batch.is_void ? batch.last : batch.first - 1; last_gone >= from)

@@ -19,6 +19,7 @@ constexpr auto kLease = 100ms;
 constexpr auto kLongestWaitWithHit = 1s;
 constexpr auto kStaleAfter = 1000ms, kStaleAfterMiss = 20ms;
 constexpr auto kFirstPause = 1ms, kLongestPause = 100ms;
+constexpr auto kLongestAdoption = 2s, kAfterFailedAdoption = 5s;
 constexpr size_t kLongestTarget = 16 << 10;
 
 Result<schema::Request> request_of(const schema::Call& call) {
@@ -110,6 +111,8 @@ schema::Outcome Registry::call(const schema::Call& call, const schema::Rights& r
 Result<schema::Outcome> Registry::read_and_answer(const schema::Request& request,
                                                   const schema::Rights& rights) {
   const auto deadline = Clock::now() + kLongestCall;
+  // Until an adoption succeeds, the subjects are found in the context of their link.
+  if (!request.asks_for_one_schema()) std::ignore = adopt();
   if (request.asks_for_one_schema()) {
     std::ignore = follower.catch_up(Topics::kOwn, Clock::now() + kLongestWaitWithHit);
     if (Plan hit = plan(request, QuietRights(rights)); hit.outcome.reply.status == 200)
@@ -163,6 +166,55 @@ Status Registry::append(const Plan& plan) {
   return appended;
 }
 
+void Registry::set_promotions(std::vector<schema::Promotion> promotions) {
+  const Lock lock(mutex_);
+  if (promotions == promotions_) return;
+  unadopted_ = promotions_ = std::move(promotions);
+  next_adoption_ = {};
+}
+
+bool Registry::has_unadopted() const {
+  const Lock lock(mutex_);
+  return !unadopted_.empty();
+}
+
+bool Registry::is_adoption_due() const {
+  const Lock lock(mutex_);
+  return !unadopted_.empty() && Clock::now() >= next_adoption_;
+}
+
+Status Registry::adopt() {
+  if (!is_adoption_due()) return {};
+  const Lock writing(writing_);
+  if (!is_adoption_due()) return {};
+  const auto deadline = Clock::now() + kLongestAdoption;
+  Status done = follower.catch_up(Topics::kAll, deadline);
+  Lock lock(mutex_);
+  while (done && !unadopted_.empty()) {
+    const schema::Promotion promotion = unadopted_.back();
+    lock.unlock();
+    done = adopt(promotion, deadline);
+    lock.lock();
+    if (done && !unadopted_.empty() && unadopted_.back() == promotion) unadopted_.pop_back();
+  }
+  if (!done) next_adoption_ = Clock::now() + kAfterFailedAdoption;
+  return done;
+}
+
+// All brokers try it. One that loses a race reads what the winner has written, and has less to do.
+Status Registry::adopt(const schema::Promotion& promotion, Clock::time_point deadline) {
+  for (;;) {
+    Plan next{follower.state(), {}};
+    next.outcome.records = schema::adopt(promotion, *next.state.store);
+    if (next.outcome.records.empty()) return {};
+    if (Clock::now() >= deadline) return fail(Errc::kBusy, "the topic _schemas could not be written in time");
+    const Status appended = append(next);
+    if (!appended && appended.error().code != Errc::kBusy) return appended;
+    if (!appended) follower.pause(kStaleAfterMiss);
+    TRIBUTARY_TRY(follower.catch_up(Topics::kOwn, deadline));
+  }
+}
+
 Result<schema::Choice> Registry::choose(const schema::SchemaName& name, std::string_view subject) {
   const Follower::State state = follower.state();
   auto choice = schema::choose(*state.store, name, subject, site_.origins_of);
@@ -181,6 +233,14 @@ Result<schema::SchemaPtr> Registry::Finder::find(const schema::SchemaName& name,
   if (schema || !may_wait_) return schema;
   TRIBUTARY_TRY(registry_.follower.catch_up(Topics::kAll, Clock::now() + kLongestCall));
   return registry_.parsed(name, subject);
+}
+
+Result<schema::SchemaPtr> Registry::Finder::latest(std::string_view subject) {
+  if (may_wait_) TRIBUTARY_TRY(registry_.follower.catch_up(Topics::kAll, Clock::now() + kLongestCall));
+  const auto store = registry_.follower.state().store;
+  const schema::VersionPtr version = schema::latest_version(*store, subject, registry_.site_.origins_of);
+  if (!version) return fail(Errc::kNotFound, fmt::format("Subject '{}' not found", subject));
+  return registry_.cache_.parsed(*store, *version);
 }
 
 }  // namespace tributary::registry

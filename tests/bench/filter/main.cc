@@ -86,7 +86,7 @@ void compare() {
       json.run();
       avro.run();
     }
-    TRIBUTARY_ASSERT(avro.selector.unparsable() == 0 &&
+    TRIBUTARY_ASSERT(avro.selector.unparsable().count == 0 &&
                      avro.selector.kept().size() == json.selector.kept().size());
     fmt::print("{{\"filter\":\"{}\",\"json_ns\":{:.0f},\"avro_ns\":{:.0f}}}\n", name, json.least, avro.least);
   }

@@ -14,6 +14,7 @@
 
 #include "tributary/archive/hourly_files.h"
 #include "tributary/base/time_text.h"
+#include "tributary/schema/columns.h"
 #include "tributary/wire/record_batch.h"
 
 namespace {
@@ -125,7 +126,7 @@ void save(const HourlyFiles& files, const std::filesystem::path& folder) {
 void write_large(const std::filesystem::path& folder) {
   HourlyOptions options;
   options.format = FileFormat::kParquet;
-  options.values = must(ValueSchema::read(kSchema));
+  options.values = must(schema::read_schema_file(kSchema));
   wire::BatchBuilder batch({});
   for (int i = 0; i < kLargeRecords; ++i)
     batch.append(i, as_bytes(std::string(kLargeKey, static_cast<char>('a' + i % 26))),
@@ -141,7 +142,7 @@ void write(const Sample& sample, FileFormat format, const std::vector<uint8_t>& 
   options.layout = sample.layout;
   options.codec = sample.id;
   options.zone = must(load_zone(sample.zone));
-  if (sample.is_typed) options.values = must(ValueSchema::read(kSchema));
+  if (sample.is_typed) options.values = must(schema::read_schema_file(kSchema));
   constexpr Offset kEnd = std::size(kDays) * kQuarters;
   const storage::AbortedTransaction aborted{kAborted, kEnd, kEnd + 1, kEnd};
   save(must(make_hourly_files({"readings", 5, 0, log, {&aborted, 1}}, options)), folder / sample.codec);

@@ -74,12 +74,51 @@ TEST_F(HourlyColumns, VersionsShareAFileAndLoseNoField) {
   EXPECT_THAT(catalog_.asked, testing::ElementsAre("t-value", "t-value"));
 }
 
-TEST_F(HourlyColumns, AFieldWithTwoTypesIsAUnion) {
+TEST_F(HourlyColumns, ANewTypeOfAFieldGetsAColumnOfItsOwn) {
   add(1, "{'name':'n','type':'int'}");
   add(2, "{'name':'n','type':['string','int']}");
-  EXPECT_THAT(
-      written({value(1, "{'n':1}"), value(2, "{'n':'x'}")}),
-      testing::ElementsAre("{'n':{'member0':1,'member1':null}}", "{'n':{'member0':null,'member1':'x'}}"));
+  EXPECT_THAT(written({value(1, "{'n':1}")}), testing::ElementsAre("{'n':1}"));
+  EXPECT_THAT(written({value(2, "{'n':2}"), value(2, "{'n':'x'}")}),
+              testing::ElementsAre("{'n__string':null,'n':2}", "{'n__string':'x','n':null}"));
+  EXPECT_THAT(warnings_, testing::ElementsAre(testing::EndsWith("the column n__string")));
+}
+
+TEST_F(HourlyColumns, TheMembersOfAUnionKeepTheirColumns) {
+  const auto kind = [](const char* name) { return record_of(name, "{'name':'o','type':'int'}"); };
+  add(1, "{'name':'e','type':[" + kind("Charge") + "," + kind("Refund") + "]}");
+  add(2, "{'name':'e','type':[" + kind("Approval") + "," + kind("Charge") + "," + kind("Refund") + "]}");
+  EXPECT_THAT(written({std::string("\0\0\0\0\1\2\2", 7)})[0], testing::HasSubstr("'Refund':{'o':1}"));
+  EXPECT_THAT(written({std::string("\0\0\0\0\2\4\2", 7)})[0], testing::HasSubstr("'Refund':{'o':1}"));
+}
+
+TEST_F(HourlyColumns, TopicsWithOlderFilesKeepTheirColumnsUntilTheOperatorOptsIn) {
+  add(1, "{'name':'n','type':['int','string']}");
+  const std::string older = in_json(record_of("shop.Bid", "{'name':'n','type':['int','string']}"));
+  ASSERT_TRUE(store_.put(topic_.prefix() + "columns-0", as_bytes(older)));
+  EXPECT_THAT(written({value(1, "{'n':1}")}), testing::ElementsAre("{'n':{'member0':1,'member1':null}}"));
+  target_.wants_stable_columns = [](const std::string&) { return true; };
+  EXPECT_THAT(written({value(1, "{'n':1}")}), testing::ElementsAre("{'n':{'long':1,'string':null}}"));
+  target_.wants_stable_columns = [](const std::string&) { return false; };
+  EXPECT_THAT(written({value(1, "{'n':1}")}), testing::ElementsAre("{'n':{'long':1,'string':null}}"));
+}
+
+TEST_F(HourlyColumns, ExtensionsAndConditionalPropertiesReachTheFile) {
+  catalog_.add(
+      1, schema::Type::kProtobuf,
+      R"(syntax = "proto2"; message A { optional int32 n = 1 [default = 7]; extensions 100 to 200; } extend A { optional string deal = 100; })");
+  catalog_.add(2, schema::Type::kJson,
+               in_json("{'type':'object','oneOf':[{'properties':{'card':{'type':'string'}}}],'if':{},'then':{"
+                       "'properties':{'vat':{'type':'string'}}}}"));
+  const auto rows = written({std::string("\0\0\0\0\1\0\xa2\x06\1x", 10), value(2, "{'card':'c','vat':'v'}")});
+  EXPECT_THAT(rows[0], testing::AllOf(testing::HasSubstr("deal':'x'"), testing::HasSubstr("'n':7")));
+  EXPECT_THAT(rows[1], testing::AllOf(testing::HasSubstr("'card':'c'"), testing::HasSubstr("'vat':'v'")));
+}
+
+TEST_F(HourlyColumns, AStrayFirstValueDoesNotMakeTheColumnBytes) {
+  add(1, "{'name':'n','type':'int'}");
+  catalog_.latest_id = 1;
+  EXPECT_THAT(written({"text"}), testing::ElementsAre("null"));
+  EXPECT_THAT(written({value(1, "{'n':1}")}), testing::ElementsAre("{'n':1}"));
 }
 
 TEST_F(HourlyColumns, ProtobufAndJsonSchemaGiveColumnsToo) {
@@ -110,6 +149,29 @@ TEST_F(HourlyColumns, PropertiesWithoutAShapeAreJsonText) {
                value(1, "{'any':null}")}),
       testing::ElementsAre(R"({'any':''x'','free':'{'a':[1]}','n':1,'self':'{'n':2}','tuple':'[1,true]'})",
                            "{'any':null,'free':null,'n':null,'self':null,'tuple':null}"));
+}
+
+TEST_F(HourlyColumns, JsonTextKeepsAllDigits) {
+  catalog_.add(1, schema::Type::kJson,
+               in_json("{'type':'object','properties':{'any':{},'n':{'type':'number'}}}"));
+  EXPECT_THAT(written({value(1, "{'any':[12345678901234567.89,0.5]}"),
+                       value(1, "{'any':123456789012345678901234567890}"),
+                       value(1, "{'n':123456789012345678901234567890}")}),
+              testing::ElementsAre("{'any':'[12345678901234567.89,0.5]','n':null}",
+                                   "{'any':'123456789012345678901234567890','n':null}", "null"));
+}
+
+TEST_F(HourlyColumns, RecordsWithOneNameInTwoNamespacesKeepTheirColumns) {
+  const std::string a = record_of("a.Ev", "{'name':'o','type':'int'}"),
+                    b = record_of("b.Ev", "{'name':'o','type':'int'}");
+  add(1, "{'name':'e','type':[" + a + ",'string']}");
+  add(2, "{'name':'e','type':[" + a + ",'string'," + b + "]}");
+  add(3, "{'name':'e','type':['string'," + b + "]}");
+  for (const auto& [id, branch, column] :
+       {std::tuple(1, 0, "'Ev'"), {2, 0, "'Ev'"}, {2, 2, "'b_Ev'"}, {3, 1, "'b_Ev'"}}) {
+    const std::string record{0, 0, 0, 0, static_cast<char>(id), static_cast<char>(2 * branch), 2};
+    EXPECT_THAT(written({record})[0], testing::HasSubstr(column + std::string(":{'o':1}"))) << id;
+  }
 }
 
 TEST_F(HourlyColumns, MessagesWithoutAShapeAreJsonText) {
@@ -148,18 +210,23 @@ TEST_F(HourlyColumns, WhatDoesNotFitIsUnparsed) {
   const auto changed = [&](size_t place, int byte) {
     return std::string(good).replace(place, 1, 1, static_cast<char>(byte));
   };
-  const auto rows =
-      written({good, value(2, json), changed(4, 9), changed(7, -100), changed(9, 0xff), good + "x", "{}"});
+  const auto rows = written({good, value(2, json), changed(4, 9), changed(9, 0xff), good + "x", "{}"});
   EXPECT_NE(rows[0], "null");
-  EXPECT_EQ(std::ranges::count(rows, "null"), 6);
-  EXPECT_EQ(made_.unparsed, 6);
-  EXPECT_THAT(warnings_,
-              testing::ElementsAre("values with the schema 2 get no typed fields: a type has two meanings"));
+  EXPECT_THAT(rows[1], testing::HasSubstr("'t__timestamp_micros':1"));
+  EXPECT_EQ(std::ranges::count(rows, "null"), 4);
+  EXPECT_EQ(made_.unparsed, 4);
 }
 
-TEST_F(HourlyColumns, ValuesStayBytesUntilOneIsDecodedAndThenNeverAgain) {
+TEST_F(HourlyColumns, AColumnOfBytesStaysSoBesideTypedValues) {
   add(1, "{'name':'n','type':'int'}");
   EXPECT_EQ(written({"text", value(1, "{'n':1}") + "more"})[0], "'text'");
+  EXPECT_EQ(written({"text", value(1, "{'n':1}")})[0], "'text'");
+  EXPECT_THAT(formats::test::ParquetContent(made_.files.at(0).content).rows.at(1),
+              testing::HasSubstr(R"("typed_value":{"n":1})"));
+}
+
+TEST_F(HourlyColumns, ATypedColumnNeverBecomesBytes) {
+  add(1, "{'name':'n','type':'int'}");
   EXPECT_THAT(written({value(1, "{'n':1}")}), testing::ElementsAre("{'n':1}"));
   EXPECT_THAT(written({"text"}), testing::ElementsAre("null"));
   EXPECT_EQ(made_.unparsed, 1);
@@ -191,7 +258,8 @@ TEST_F(HourlyColumns, ARecordThatContainsItselfIsTypedOnlyInAvro) {
   ASSERT_TRUE(write_values({chain}));
   EXPECT_THAT(std::string(as_text(made_.files.at(0).content)), testing::HasSubstr(R"("name":"next")"));
   EXPECT_THAT(warnings_,
-              testing::ElementsAre(testing::EndsWith("'value.next': a record that contains itself")));
+              testing::ElementsAre(testing::EndsWith("'value.next': a record that contains itself"),
+                                   testing::HasSubstr("typed_value")));
   EXPECT_EQ(made_.unparsed, 0);
 }
 

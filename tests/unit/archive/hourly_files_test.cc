@@ -5,6 +5,7 @@
 
 #include "tributary/base/random.h"
 #include "tributary/base/time_text.h"
+#include "tributary/schema/columns.h"
 #include "tributary/wire/record_batch.h"
 #include "unit/formats/avro_reader.h"
 #include "unit/formats/parquet_reader.h"
@@ -191,8 +192,8 @@ TEST(HourlyFiles, ValuesOfASchema_AreTyped) {
   Batches log;
   log.add(builder.build());
   HourlyOptions options;
-  options.values =
-      *ValueSchema::read(R"({"type": "record", "name": "Order", "fields": [{"name": "id", "type": "int"}]})");
+  options.values = *schema::read_schema_file(
+      R"({"type": "record", "name": "Order", "fields": [{"name": "id", "type": "int"}]})");
   const auto made = make_hourly_files(log.piece(), options);
   ASSERT_TRUE(made);
   EXPECT_EQ(made->unparsed, 1);
@@ -219,7 +220,7 @@ TEST(HourlyFiles, ManyHoursInParquet_StayWithinTheLimit) {
     type += fmt::format(R"({}{{"name": "f{}", "type": ["null", "int"]}})", i > 0 ? "," : "", i);
   HourlyOptions options;
   options.format = FileFormat::kParquet;
-  options.values = *ValueSchema::read(type + "]}");
+  options.values = *schema::read_schema_file(type + "]}");
   options.memory_limit = 1 << 20;
   wire::BatchBuilder builder({});
   for (int i = 0; i < 1000; ++i) builder.append(TimestampMs{i} * 3'600'000, std::nullopt, as_bytes("{}"));

@@ -5,6 +5,7 @@
 #include "tributary/base/random.h"
 #include "tributary/formats/row_format.h"
 #include "tributary/formats/row_writer.h"
+#include "tributary/schema/columns.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::formats {
@@ -26,8 +27,8 @@ struct Options {
 
 // Options for values with one field, `f`.
 Options options_for(const std::string& type) {
-  return {*ValueSchema::read(R"({"type": "record", "name": "V", "fields": [{"name": "f", "type": )" + type +
-                             "}]}")};
+  return {*schema::read_schema_file(R"({"type": "record", "name": "V", "fields": [{"name": "f", "type": )" +
+                                    type + "}]}")};
 }
 
 Result<std::unique_ptr<RowFormat>> format_of(const Options& options) {

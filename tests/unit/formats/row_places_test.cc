@@ -4,6 +4,7 @@
 
 #include "tributary/formats/row_format.h"
 #include "tributary/formats/row_writer.h"
+#include "tributary/schema/columns.h"
 
 namespace tributary::formats {
 namespace {
@@ -26,7 +27,8 @@ struct PlacedFile {
 // The seed also chooses the format, the codec and the schema. Few timestamps give a dictionary, many none.
 PlacedFile placed_file(uint64_t seed, uint64_t most_rows) {
   std::mt19937_64 random(seed);
-  const auto schema = seed / 8 % 2 == 0 ? std::nullopt : std::optional(ValueSchema::read(kEveryType).value());
+  const auto schema =
+      seed / 8 % 2 == 0 ? std::nullopt : std::optional(schema::read_schema_file(kEveryType).value());
   const ValueSchema* values = schema ? &*schema : nullptr;
   const auto format =
       RowFormat::make(static_cast<FileFormat>(seed % 2), static_cast<AvroCodec>(seed / 2 % 4), values)
@@ -57,7 +59,8 @@ PlacedFile placed_file(uint64_t seed, uint64_t most_rows) {
 
 Result<std::vector<RowPlace>> places_in(ByteView file, size_t limit = kPlacesLimit) {
   std::vector<RowPlace> places;
-  TRIBUTARY_TRY(read_row_places(file, limit, [&](const RowPlace& place) { places.push_back(place); }));
+  TRIBUTARY_TRY(read_row_places(file, limit, schema::read_file_head,
+                                [&](const RowPlace& place) { places.push_back(place); }));
   return places;
 }
 

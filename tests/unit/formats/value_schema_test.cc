@@ -6,6 +6,7 @@
 #include "avro_reader.h"
 #include "tributary/base/random.h"
 #include "tributary/formats/json_encoder.h"
+#include "tributary/schema/columns.h"
 
 namespace tributary::formats {
 namespace {
@@ -17,13 +18,13 @@ std::string record_of(const std::string& fields) {
 std::string field_of(const std::string& type) { return record_of(R"({"name": "f", "type": )" + type + "}"); }
 
 std::string fault_in(const std::string& schema) {
-  const auto read = ValueSchema::read(schema);
+  const auto read = schema::read_schema_file(schema);
   return read ? "" : read.error().message;
 }
 
 // Returns the bytes in hex, or "-" if the value does not fit.
 std::string encoded(const std::string& schema_text, std::string_view json) {
-  const auto schema = ValueSchema::read(schema_text);
+  const auto schema = schema::read_schema_file(schema_text);
   if (!schema) return schema.error().message;
   std::vector<uint8_t> out = {0xee};
   const bool fits = JsonEncoder().encode(as_bytes(json), *schema, out);
@@ -99,7 +100,8 @@ TEST(JsonEncoder, LogicalTypes_TakeOnlyWhatReadersAccept) {
       {money, R"("1.2300")", "027b"},
       {money, "1.234", "-"},
       {money, R"("184467440737095516.16")", "12010000000000000000"},
-      {money, "184467440737095516.16", "-"},
+      {money, "184467440737095516.16", "12010000000000000000"},
+      {money, "1.0000000000000000001", "-"},
       {money, R"("1e20")", "-"},
       {money, R"("")", "-"},
       {fixed, "-2", "fffffe"},
@@ -144,7 +146,7 @@ TEST(JsonEncoder, UnionsWithinUnions_AreNotTriedForever) {
 
 TEST(ValueSchema, WhatReadersCouldRefuse_IsLeftOutOfTheFile) {
   const auto has = [](const std::string& schema, std::string_view word) {
-    return ValueSchema::read(schema).value().text.find(word) != std::string::npos;
+    return schema::read_schema_file(schema).value().text.find(word) != std::string::npos;
   };
   for (const std::string& type :
        {logical("string", "date"), logical("bytes", "decimal", R"(, "precision": 2, "scale": 3)"),
@@ -173,7 +175,8 @@ TEST(ValueSchema, FilesAsEditorsSaveThem_AreRead) {
     big += {'\0', c};
   }
   for (const std::string& file : {latin1, "\xef\xbb\xbf" + utf8, little, big})
-    EXPECT_EQ(ValueSchema::read(file).value().text, R"({"type":"record","name":"V","doc":"ä","fields":[]})");
+    EXPECT_EQ(schema::read_schema_file(file).value().text,
+              R"({"type":"record","name":"V","doc":"ä","fields":[]})");
 }
 
 TEST(JsonEncoder, MissingFields_GetTheirDefaultOrNull) {
@@ -220,7 +223,7 @@ TEST(ValueSchema, Names_AreFoundInTheirNamespace) {
   EXPECT_THAT(fault_in(R"({"type": "record", "name": "Order", "namespace": "a", "fields": [
                              {"name": "e", "type": {"type": "enum", "name": "b.E", "symbols": ["x"]}},
                              {"name": "f", "type": "E"}]})"),
-              testing::HasSubstr("field 'f': the type 'E' is not one of Avro's"));
+              testing::HasSubstr("field /f: the type 'a.E' is not one of Avro's"));
 }
 
 TEST(ValueSchema, SchemaFile_CannotAskForJsonText) {
@@ -230,24 +233,25 @@ TEST(ValueSchema, SchemaFile_CannotAskForJsonText) {
 
 TEST(ValueSchema, WhatCannotBeUsed_IsNamed) {
   const std::pair<std::string, const char*> cases[] = {
-      {"{\n,", "invalid JSON: line 2"},
-      {R"({"a": 1e999})", "a number is too large"},
+      {"{\n,", "not JSON: parse error at line 2"},
+      {R"({"a": 1e999})", "number overflow"},
       {R"("string")", "is not one of a record"},
-      {field_of(R"({"type": "fixed", "name": "F"})"), "field 'f': the size of a fixed"},
-      {field_of(R"({"type": "fixed", "name": "int", "size": 1})"), "'int' cannot be the name"},
+      {field_of(R"({"type": "fixed", "name": "F"})"), "field /f: the 'size' of a fixed"},
+      {field_of(R"({"type": "fixed", "name": "int", "size": 1})"), "'int' is the name of a primitive type"},
       {field_of(R"({"type": {"type": "int"}})"), "a type must be a name"},
-      {field_of(R"(["null", "null"])"), "the same type twice"},
-      {field_of(R"(["int", {"type": "int", "logicalType": "date"}])"), "the same type twice"},
+      {field_of(R"(["null", "null"])"), "the type 'null' twice"},
+      {field_of(R"(["int", {"type": "int", "logicalType": "date"}])"), "the type 'int' twice"},
       {field_of(R"(["null", ["int"]])"), "cannot contain a union"},
       {field_of("[]"), "a union has no types"},
-      {record_of(R"({"name": "f"})"), "'type' is missing"},
-      {record_of(R"({"name": "f-g", "type": "int"})"), "'f-g' cannot be a name"},
-      {record_of(R"({"name": "f", "type": "int"}, {"name": "f", "type": "int"})"), "'f' is used twice"},
+      {record_of(R"({"name": "f"})"), "it has no 'type'"},
+      {record_of(R"({"name": "f-g", "type": "int"})"), "'f-g' cannot be the name of a field"},
+      {record_of(R"({"name": "f", "type": "int"}, {"name": "f", "type": "int"})"),
+       "field /f: the record has it twice"},
       {record_of(R"({"name": "f", "type": "int", "default": "x"})"), "the default does not fit the type"},
       {record_of(R"({"name": "f", "type": "Order", "default": {}})"), "the default does not fit the type"},
-      {field_of(R"({"type": "record", "name": "Order", "fields": []})"), "'Order' is used twice"},
+      {field_of(R"({"type": "record", "name": "Order", "fields": []})"), "'Order' is defined within itself"},
       {field_of(R"({"type": "record", "name": "KafkaRecord", "fields": []})"), "'KafkaRecord' is used twice"},
-      {R"({"type": "record", "name": "Order"})", "a record has no fields"},
+      {R"({"type": "record", "name": "Order"})", "has no array 'fields'"},
       {std::string(100'000, '[') + std::string(100'000, ']'), "more than 400 levels"},
   };
   for (const auto& [schema, fault] : cases)

@@ -65,7 +65,7 @@ TEST_F(FilterWithSchemas, AnUnknownIdOrBadDataIsUnparsable) {
   unknown[4] = 9;
   for (const std::string& value : {unknown, win().substr(0, win().size() - 1)}) {
     EXPECT_EQ(verdict(R"(json("/event") == "win")", batch_of({value})), Verdict::kUnparsable);
-    EXPECT_EQ(verdict(R"(contains("win"))", batch_of({value})), Verdict::kDrop);
+    EXPECT_EQ(verdict(R"(contains("win"))", batch_of({value})), Verdict::kUnparsable);
   }
 }
 
@@ -91,6 +91,47 @@ TEST_F(FilterWithSchemas, NoRecordIsDroppedWhileTheCatalogCannotTell) {
   catalog_.outage.clear();
   ASSERT_TRUE(selector.select(*wire::BatchView::parse(batch), selection));
   EXPECT_EQ(selector.kept().size(), 1);
+}
+
+TEST_F(FilterWithSchemas, ComparesKeysAsTheirSchemaDecodesThem) {
+  catalog_.add(3, schema::Type::kAvro, R"("string")");
+  const auto batch = batch_of({win()}, catalog_.value(3, R"("eu-1")"));
+  for (const char* filter :
+       {R"(key == "eu-1")", R"(key starts_with "eu-")", R"(key =~ "^eu-\d$")", R"(value contains "WIN")"})
+    EXPECT_EQ(verdict(filter, batch), Verdict::kKeep) << filter;
+  for (const char* filter : {R"(key != "eu-1")", R"(value =~ "event")"})
+    EXPECT_EQ(verdict(filter, batch), Verdict::kDrop) << filter;
+}
+
+TEST_F(FilterWithSchemas, TheSourcePassesOnAKeyWhoseSchemaItHasNotReadYet) {
+  const auto kept_bytes = [&](const std::string& key) {
+    RecordSelector selector;
+    std::vector<uint8_t> out;
+    return filter_batches(batch_of({win()}, key), Filter::compile(R"(key == "eu-1")").value(), 0, 1 << 20,
+                          selector, out, {&catalog_, "bids"});
+  };
+  EXPECT_GT(kept_bytes(std::string("\0\0\0\0\x09\x08", 6) + "eu-1"), 0);
+  EXPECT_EQ(kept_bytes(std::string("\0\0\0\0\0\0\0\7", 8)), 0);
+}
+
+TEST_F(FilterWithSchemas, ATombstoneIsKeptWhileTheSchemaOfItsKeyIsMissing) {
+  catalog_.add(3, schema::Type::kAvro, R"("string")");
+  const std::string key = catalog_.value(3, R"("us-1")");
+  wire::RecordView tombstone;
+  tombstone.key = as_bytes(key);
+  const Filter filter = Filter::compile(R"(key == "eu-1")").value();
+  catalog_.outage = "_schemas has no leader";
+  EXPECT_TRUE(filter.may_concern({.record = &tombstone, .schemas = {&catalog_, "bids"}}, scratch_));
+  catalog_.outage.clear();
+  EXPECT_FALSE(filter.may_concern({.record = &tombstone, .schemas = {&catalog_, "bids"}}, scratch_));
+}
+
+TEST_F(FilterWithSchemas, LongDecimalsOfAvroAreExact) {
+  catalog_.add(3, schema::Type::kAvro,
+               R"({"type":"bytes","logicalType":"decimal","precision":30,"scale":2})");
+  const auto batch = batch_of({catalog_.value(3, "99999999999999.99")});
+  EXPECT_EQ(verdict(R"(json("") == 99999999999999.99 and json("") > 99999999999999.98)", batch),
+            Verdict::kKeep);
 }
 
 }  // namespace

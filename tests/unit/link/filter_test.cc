@@ -1,6 +1,9 @@
 #include "tributary/link/filter.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
+
+#include <random>
 
 namespace tributary::link {
 namespace {
@@ -214,6 +217,57 @@ TEST(FilterCompile, HostileExpressions_AreRefused) {
   for (int i = 0; i < 1500; ++i) many += " or true";
   EXPECT_NE(filter_error(many), "");
   EXPECT_NE(filter_error("value =~ \"((a{1000}){1000}){1000}\""), "");
+}
+
+TEST_F(FilterTest, NumbersOfAnyLength_CompareExactly) {
+  const Given given{
+      .value = R"({"state":"failed","tokens":25000000000000000001,"cents":99999999999999.99,"n":1e400,
+                                 "near":1.000000000000000001,"printed":4.9000000000000004,"text":"1e400 \"2"})"};
+  for (const char* filter :
+       {R"(json("/state") == "failed")", R"(json("/tokens") == 25000000000000000001)",
+        R"(json("/tokens") > 25000000000000000000)", R"(json("/cents") == 99999999999999.99)",
+        R"(json("/cents") != 99999999999999.98)", R"(json("/n") > 1e399)", R"(json("/near") > 1)",
+        R"(json("/printed") == 4.9)", R"(json("/text") == "1e400 \"2")"})
+    EXPECT_TRUE(keeps(filter, given)) << filter;
+  // The parser takes this record at once, and rounds it.
+  EXPECT_TRUE(keeps(R"(json("/a") > 99999999999999.98 and json("/b") > 1)",
+                    {.value = R"({"a":99999999999999.99,"b":1.000000000000000001})"}));
+  EXPECT_EQ(verdict(R"(json("/a") exists)", {.value = R"({"a":025000000000000000000})"}),
+            Verdict::kUnparsable);
+}
+
+TEST_F(FilterTest, RandomDecimals_CompareAsTheirDigitsDo) {
+  std::mt19937_64 random(1);
+  for (int round = 0; round < 2000; ++round) {
+    const std::string head = std::to_string(random() >> (random() % 64)) + "." + std::string(18, '7');
+    const uint64_t a = random() % 3, b = random() % 3;
+    const Given given{.value = fmt::format(R"({{"n":{}{}}})", head, a)};
+    EXPECT_EQ(keeps(fmt::format(R"(json("/n") < {}{})", head, b), given), a < b) << head;
+    EXPECT_EQ(keeps(fmt::format(R"(json("/n") == {}{}00)", head, b), given), a == b) << head;
+  }
+}
+
+TEST_F(FilterTest, Number_AlsoReadsStrings) {
+  for (const char* value : {R"({"delay":"101"})", R"({"delay":100.5})"})
+    EXPECT_TRUE(keeps(R"(number(json("/delay")) > 100)", {.value = value})) << value;
+  for (const char* value : {R"({"delay":"99"})", R"({"delay":"NA"})", R"({"delay":true})", "{}"})
+    EXPECT_FALSE(keeps(R"(number(json("/delay")) > 100)", {.value = value})) << value;
+}
+
+TEST_F(FilterTest, WhatAListShows_IsFound) {
+  const Given given{std::string("\0\0\0\0\0\0\x12\x67", 8),
+                    R"({"name":"M\u00fcller \ud83d\ude00","id":12345})",
+                    {{"tries", std::string("\0\3", 2)}},
+                    0,
+                    0,
+                    7};
+  for (const char* filter :
+       {R"(key == "4711")", R"(key in ("1", "4711"))", R"(not key != "4711")", R"(header("tries") == "3")",
+        "offset == 7", "number(key) > 4000", R"(contains("MÜLLER 😀"))", R"(value contains "müller")",
+        R"(json("/name") contains "Ü")", R"(json("/id") contains "234")", R"(key contains "4711")"})
+    EXPECT_TRUE(keeps(filter, given)) << filter;
+  for (const char* filter : {R"(key == "4712")", R"(key contains "Müller")", R"(contains("Möller"))"})
+    EXPECT_FALSE(keeps(filter, given)) << filter;
 }
 
 }  // namespace

@@ -166,7 +166,8 @@ TEST_F(Replay, Filter_CountsCommittedRecordsOfTheSpan) {
   put(54, {R"({"a": 1})"}, ProducerId{7});
   put(98, {R"({"a": 1})", R"({"a": 1})", R"({"a": 1})"});
   EXPECT_EQ(remarks("2026-12-20T10:00:00Z", R"(json("/a") == 1)"),
-            "records that do not match because their value is not JSON: 1\n");
+            "records that would be left out because the filter cannot read their values: 1, such as "
+            "partition 0, offset 53: the value is not valid JSON\n");
   EXPECT_EQ(parts_, "0 from 51 to 100: 3");
 }
 

@@ -47,7 +47,7 @@ TEST(TypedFilter, PastedText_IsNoCondition) {
 
 TEST(TypedFilter, Negations_AreTheOpposite) {
   expect_readings({{"status NOT IN ('ok')", R"(not json("/status") in ("ok"))"},
-                   {"a status not contains ok", R"(contains("a") and not json("/status") =~ "(?i)ok")"},
+                   {"a status not contains ok", R"(contains("a") and not json("/status") contains "ok")"},
                    {"id != 7", R"(not json("/id") in (7, "7"))"},
                    {"value = null or user !== null", R"(not value exists or json("/user") exists)"}});
 }
@@ -58,9 +58,9 @@ TEST(TypedFilter, Conditions_TakeTheSpellingsOfOtherLanguages) {
        {R"(key = "a")", R"(key == "a")"},
        {"key=4711", R"(key == "4711")"},
        {"zip = 01234", R"(json("/zip") == "01234")"},
-       {"a.b[0].c >= -1.5 AND paid = true", R"(json("/a/b/0/c") >= -1.5 and json("/paid") == true)"},
+       {"a.b[0].c >= -1.5 AND paid = true", R"(number(json("/a/b/0/c")) >= -1.5 and json("/paid") == true)"},
        {"value.event <> 'win' || !(partition < 2)", R"(json("/event") != "win" or not (partition < 2))"},
-       {"value contains a.b", R"(value =~ "(?i)a\\.b")"},
+       {"value contains a.b", R"(value contains "a.b")"},
        {"headers.trace-id === a", R"(header("trace-id") == "a")"},
        {R"("paid" = True)", R"(json("/paid") == true)"},
        {"header('trace') = 7", R"(header("trace") == "7")"},
@@ -94,6 +94,13 @@ TEST(TypedFilter, AnyText_IsRefusedOrGivesAFilterOfLinks) {
     EXPECT_EQ(reading_of(parsed->text), parsed->text) << typed;
   }
   EXPECT_GT(accepted, 1000);
+}
+
+TEST(TypedFilter, OffsetsAndNumbersInStrings_CanBeCompared) {
+  expect_readings({{"offset = 1", "offset == 1"},
+                   {"dep_delay > 100", R"(number(json("/dep_delay")) > 100)"},
+                   {"key > 4000", "number(key) > 4000"},
+                   {"value contains Müller", R"(value contains "Müller")"}});
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "avro_samples.h"
 #include "tributary/formats/json_encoder.h"
 #include "tributary/formats/merged_columns.h"
+#include "tributary/schema/columns.h"
 
 namespace tributary::schema::avro_samples {
 namespace {
@@ -38,8 +39,7 @@ TEST(AvroMerge, RandomSchemasKeepTheirValuesInMergedColumns) {
       const RandomAvro sample(random);
       if (sample.type.find("decimal") != std::string::npos) continue;  // beside bytes, it becomes bytes
       const SchemaPtr schema = avro_of(record_of("KafkaRecord", "{'name':'v','type':" + sample.type + "}"));
-      const auto columns = formats::ValueSchema::read_rows(schema->columns({}).value());
-      merged = merged.with(std::make_shared<formats::ValueSchema>(columns.value())).value();
+      merged = merged.with(schema->columns({}, ColumnStyle::kPositional).value()->shared_types()).value();
       sources.emplace_back(schema, sample.data);
     }
     const auto columns = merged.schema();
@@ -66,8 +66,7 @@ std::string refusal_of_spread(const std::string& fields) {
     one += fmt::format(",{{'name':'f{}','type':'R'}}", i);
   }
   const auto source = [](const std::string& all) {
-    return std::make_shared<formats::ValueSchema>(
-        formats::ValueSchema::read_rows(in_json(record_of("Top", all))).value());
+    return std::make_shared<formats::ValueSchema>(read_file_head(in_json(record_of("Top", all))).value());
   };
   const auto columns = formats::MergedColumns()
                            .with(source(many))
@@ -88,12 +87,46 @@ TEST(AvroMerge, APartThatIsUsedInManyPlacesCannotFillTheMemory) {
 TEST(AvroMerge, MissingFieldsCannotFillTheMemory) {
   const std::string item =
       record_of("Item", "{'name':'s','type':'string','default':'" + std::string(100'000, 's') + "'}");
-  const auto columns = formats::ValueSchema::read_rows(
+  const auto columns = read_schema_file(
       in_json(record_of("Top", "{'name':'a','type':{'type':'array','items':" + item + "}}")));
   const std::string json =
       fmt::format(R"({{"a":[{}]}})", fmt::join(std::vector<std::string>(1000, "{}"), ","));
   std::vector<uint8_t> row;
   EXPECT_FALSE(formats::JsonEncoder().encode(as_bytes(json), columns.value(), row));
+}
+
+// Files of earlier hours stay readable with later ones only if the list never changes what it has.
+TEST(AvroMerge, StableColumnsOnlyGrowAndSurviveBeingStored) {
+  Random random(4);
+  for (int round = 0; round < 300 && !HasFailure(); ++round) {
+    formats::ColumnNames names;
+    for (int version = 0; version < 4; ++version) {
+      const RandomAvro sample(random);
+      SCOPED_TRACE(sample.type);
+      const SchemaPtr schema = avro_of(record_of("Top", "{'name':'v','type':" + sample.type + "}"));
+      const auto source = schema->columns({}, ColumnStyle::kStable).value()->shared_types();
+      formats::ColumnNames more = formats::ColumnNames::parse(names.to_json()).value();
+      const auto merged = formats::MergedColumns().with(source, more);
+      if (!merged) continue;
+      std::vector<uint8_t> data;
+      ASSERT_TRUE(merged->convert(0, sample.data, data));
+      std::string json;
+      ASSERT_TRUE(avro_of(merged->schema().value().text)->to_json(data, json));
+      for (size_t node = 0; node < names.nodes.size(); ++node) {
+        EXPECT_EQ(more.nodes.at(node).type.kind, names.nodes[node].type.kind);
+        for (size_t i = 0; i < names.nodes[node].columns.size(); ++i) {
+          const auto &before = names.nodes[node].columns[i], &after = more.nodes[node].columns.at(i);
+          EXPECT_EQ(std::tie(after.name, after.label, after.node),
+                    std::tie(before.name, before.label, before.node));
+        }
+      }
+      names = more;
+    }
+    std::string damaged = names.to_json();
+    damaged[random.below(damaged.size())] = static_cast<char>('0' + random.below(10));
+    if (const auto read = formats::ColumnNames::parse(damaged))
+      std::ignore = formats::MergedColumns::all_of(*read).schema();
+  }
 }
 
 }  // namespace

@@ -120,8 +120,11 @@ void expect_found(const Schema& schema, ByteView data, std::vector<std::string> 
   if (json.is_null()) EXPECT_EQ(found, FieldValue());
   if (json.is_bool()) EXPECT_EQ(found, FieldValue(json.get_bool().value()));
   if (json.is_string()) EXPECT_EQ(found, FieldValue(json.get_string().value()));
-  if (json.is_number())
+  if (const auto* number = std::get_if<LongNumber>(&found)) {
+    EXPECT_EQ(std::stod(std::string(number->text)), json.get_double().value());
+  } else if (json.is_number()) {
     EXPECT_EQ(found, json.is_int64() ? FieldValue(json.get_int64().value()) : json.get_double().value());
+  }
   EXPECT_EQ(std::holds_alternative<Composite>(found), json.is_object() || json.is_array());
   path.emplace_back();
   for (const char* step : {"f0", "f1", "f2", "0", "1", "01", "-", ""}) {

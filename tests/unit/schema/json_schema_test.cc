@@ -1,6 +1,6 @@
 #include "tributary/base/json.h"
 #include "tributary/base/random.h"
-#include "tributary/formats/json_encoder.h"
+#include "tributary/schema/columns.h"
 #include "tributary/schema/schema.h"
 
 namespace tributary::schema::json_schema_test {
@@ -45,7 +45,7 @@ TEST(JsonSchema, NamesThePlaceOfAFault) {
   EXPECT_THAT(refusal("{'properties':{'a':{'type':'text'}}}"),
               HasSubstr("#/properties/a/type: it must be object,"));
   EXPECT_EQ(refusal("{'anyOf':[{},3]}"), "#/anyOf/1: a schema is an object, true or false, not 3");
-  EXPECT_EQ(refusal("{'required':true}"), "#/required: it must be a list of different strings");
+  EXPECT_EQ(refusal("{'required':true}"), "#/required: it must be a list of strings");
   EXPECT_EQ(refusal("{'minLength':-1}"), "#/minLength: it must be a whole number from 0 on");
   EXPECT_THAT(refusal("{'type':"), HasSubstr("invalid JSON: line 1"));
   EXPECT_THAT(refusal(std::string(10000, '[')), HasSubstr("more than 200 levels"));
@@ -176,7 +176,7 @@ TEST(JsonSchema, LongValuesAndNamesCountAsManySteps) {
   for (int i = 0; i < 100; ++i) uses += fmt::format(",'p{}':{{'$ref':'#/$defs/p'}}", i);
   EXPECT_FALSE(
       parsed("{'properties':{" + uses + "},'$defs':{'p':{'type':'object','properties':{" + name + ":{}}}}}")
-          ->columns({})
+          ->columns({}, ColumnStyle::kStable)
           .has_value());
 }
 
@@ -187,15 +187,22 @@ TEST(JsonSchema, HasColumnsThatTakeItsDocuments) {
       "o'}]},'m':{'type':'object','additionalProperties':{'type':'number'}}},"
       "'$defs':{'o':{'type':'object','properties':{'l':{'type':'array','items':{'type':['boolean','string']}}"
       "}}}}");
-  const auto columns = formats::ValueSchema::read_rows(schema->columns({}).value());
+  const auto columns = schema->columns({}, ColumnStyle::kStable);
   ASSERT_TRUE(columns) << columns.error().message;
-  std::vector<uint8_t> row;
+  Columns::Scratch scratch;
   for (const char* document : {"{'id':1}", "{'id':1,'e':'a','o':{'l':[true,'x']},'m':{'a':1}}"})
-    EXPECT_TRUE(formats::JsonEncoder().encode(as_bytes(json(document)), *columns, row)) << document;
+    EXPECT_TRUE((*columns)->fits(as_bytes(json(document)), scratch)) << document;
   for (const char* shapeless :
-       {"{'type':'string'}", "{'type':'object'}", "{'additionalProperties':{'type':'string'}}",
-        "{'oneOf':[{'properties':{'a':{}}},{'properties':{'b':{}}}]}"})
-    EXPECT_EQ(parsed(shapeless)->columns({}).error().code, Errc::kUnsupported) << shapeless;
+       {"{'type':'string'}", "{'type':'object'}", "{'additionalProperties':{'type':'string'}}"})
+    EXPECT_EQ(parsed(shapeless)->columns({}, ColumnStyle::kStable).error().code, Errc::kUnsupported)
+        << shapeless;
+}
+
+TEST(JsonSchema, DecodesIntegersBeyond64Bits) {
+  std::string out;
+  EXPECT_TRUE(parsed("{}")->to_json(as_bytes(json("{'a': 25000000000000000000}")), out));
+  EXPECT_EQ(out, json("{'a':25000000000000000000}"));
+  EXPECT_FALSE(parsed("{}")->to_json(as_bytes(json("{'a': 025000000000000000000}")), out));
 }
 
 Json random_value(Random& random, int depth = 0) {

@@ -33,8 +33,13 @@ class ListedCatalog final : public Catalog {
     return found->second;
   }
 
-  std::vector<std::string> asked;  // the subject of each call
-  std::string outage;              // why it cannot tell; empty: it can
+  Result<SchemaPtr> latest(std::string_view subject) override {
+    return latest_id ? find(*latest_id, subject) : Catalog::latest(subject);
+  }
+
+  std::optional<int32_t> latest_id;  // of every subject
+  std::vector<std::string> asked;    // the subject of each call
+  std::string outage;                // why it cannot tell; empty: it can
 
  private:
   std::map<SchemaName, SchemaPtr> schemas_;

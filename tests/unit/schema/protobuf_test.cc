@@ -1,7 +1,7 @@
 #include "tributary/base/hex.h"
 #include "tributary/base/json.h"
 #include "tributary/base/text.h"
-#include "tributary/formats/json_encoder.h"
+#include "tributary/schema/columns.h"
 #include "tributary/schema/schema.h"
 
 namespace tributary::schema::protobuf_test {
@@ -85,8 +85,8 @@ service Shop {
 
 TEST(Protobuf, PrintsEveryKindOfDeclaration) {
   const SchemaPtr schema = parsed(kEverything);
-  EXPECT_EQ(schema->print(Form::kPlain), kEverything);
-  EXPECT_EQ(parsed(schema->print(Form::kSerialized))->print(Form::kPlain), kEverything);
+  for (const Form form : {Form::kPlain, Form::kSerialized})
+    EXPECT_EQ(parsed(schema->print(form))->print(Form::kEntriesCounted), kEverything);
   const std::string normalized = schema->print(Form::kNormalized);
   EXPECT_EQ(parsed(normalized)->print(Form::kNormalized), normalized);
 }
@@ -104,11 +104,15 @@ TEST(Protobuf, ComparesWithoutCommentsAndSpelling) {
 }
 
 TEST(Protobuf, KeepsTheIndexesOfMessagesBesideMaps) {
-  const SchemaPtr schema =
+  const SchemaPtr written =
       proto3("message A { map<int32,bool> z = 9; message B {} map<int32,bool> y = 1; message C {} }");
+  // Earlier versions have stored this text, and have counted the entry types.
+  const SchemaPtr stored = parsed(written->print(Form::kEntriesCounted));
   for (const Form form : {Form::kPlain, Form::kNormalized, Form::kSerialized}) {
-    EXPECT_EQ(encoded(parsed(schema->print(form)), "{}", "A.B"), "040002");
-    EXPECT_EQ(encoded(parsed(schema->print(form)), "{}", "A.C"), "040006");
+    EXPECT_EQ(encoded(parsed(written->print(form)), "{}", "A.B"), "040000");
+    EXPECT_EQ(encoded(parsed(written->print(form)), "{}", "A.C"), "040002");
+    EXPECT_EQ(encoded(parsed(stored->print(form)), "{}", "A.B"), "040002");
+    EXPECT_EQ(encoded(parsed(stored->print(form)), "{}", "A.C"), "040006");
   }
 }
 
@@ -253,23 +257,22 @@ TEST(Protobuf, KeepsGroupsExtensionsAndSpecialForms) {
   EXPECT_EQ(decoded(schema, encoded(schema, json)), json);
 }
 
-TEST(Protobuf, HasColumnsThatTakeItsJson) {
+TEST(Protobuf, HasColumnsThatTakeItsRecords) {
   const SchemaPtr schema = proto3(
       "import 'google/protobuf/timestamp.proto'; import 'google/protobuf/wrappers.proto'; message A { uint64 "
       "u = 1;"
       "B x = 2; repeated B y = 3; map<int32, bytes> m = 4; google.protobuf.Timestamp t = 5;"
       "google.protobuf.Int32Value w = 6; } message B { float f = 1; } message E {}");
   const std::vector<uint8_t> first = {0}, third = {2, 4};
-  const auto columns = formats::ValueSchema::read_rows(schema->columns(first).value());
+  const auto columns = schema->columns(first, ColumnStyle::kStable);
   ASSERT_TRUE(columns) << columns.error().message;
   for (const char* json : {"{}", R"({"u":18446744073709551615,"x":{},"y":[{"f":1}],"m":{"1":"AA=="},)"
                                  R"("t":"2024-05-01T10:00:00.123456789Z","w":0})"}) {
-    std::vector<uint8_t> row;
-    EXPECT_TRUE(
-        formats::JsonEncoder().encode(as_bytes(decoded(schema, encoded(schema, json))), *columns, row))
-        << json;
+    Columns::Scratch scratch;
+    EXPECT_TRUE((*columns)->fits(as_bytes(from_hex(encoded(schema, json)).value()), scratch)) << json;
   }
-  EXPECT_EQ(schema->columns(third).error().message, "E cannot become columns: it has no fields");
+  EXPECT_EQ(schema->columns(third, ColumnStyle::kStable).error().message,
+            "E cannot become columns: it has no fields");
 }
 
 TEST(Protobuf, AFewBytesDoNotBecomeMegabytes) {

@@ -33,7 +33,8 @@ TEST_F(RestTest, EqualSchemas_HaveOneId) {
   EXPECT_EQ(call("GET /schemas?latestOnly=True").size(), 2);
   EXPECT_EQ(call("POST /subjects/a", record_with({"x"}))["version"], 1);
   const Json first = call("GET /schemas/ids/1");
-  EXPECT_EQ(call("GET /schemas/guids/" + first["guid"].get<std::string>()), first);
+  EXPECT_EQ(first["subject"], "a");
+  EXPECT_EQ(call("GET /schemas/guids/" + first["guid"].get<std::string>())["schema"], first["schema"]);
 }
 
 TEST_F(RestTest, WhatIsMissing_HasItsCode) {

@@ -44,5 +44,30 @@ TEST_F(SessionsTest, LateClose_LeavesTheNewSession) {
   EXPECT_THAT(sessions_.close_all_of(&new_), testing::SizeIs(1));
 }
 
+PartitionIds partitions_up_to(int32_t count) {
+  PartitionIds all;
+  for (int32_t index = 0; index < count; ++index) all.push_back({{}, index});
+  return all;
+}
+
+TEST_F(SessionsTest, Memory_IsBoundedForAllTogether) {
+  Sessions sessions(100, 250 * sizeof(PartitionId));
+  for (const char* member : {"a", "b", "b"})
+    EXPECT_TRUE(sessions.step({"g", member, 0, &old_, partitions_up_to(100)}));
+  EXPECT_EQ(sessions.step({"g", "c", 0, &new_, partitions_up_to(100)}).error().code,
+            wire::ErrorCode::kShareSessionLimitReached);
+  EXPECT_TRUE(sessions.step({"g", "a", 1, &old_, {}, partitions_up_to(60)}));
+  EXPECT_TRUE(sessions.step({"g", "c", 0, &old_, partitions_up_to(100)}));
+  sessions.close_all_of(&old_);
+  EXPECT_EQ(sessions.bytes(), 0);
+}
+
+TEST_F(SessionsTest, UnknownPartitions_CannotUseUpTheMemoryOfOthers) {
+  const auto exists = [](const PartitionId& id) { return id.index < 5000; };
+  EXPECT_TRUE(sessions_.step({"g", "a", 0, &old_, partitions_up_to(7000), {}, exists}));
+  EXPECT_EQ(sessions_.step({"g", "a", 1, &old_, {{{}, 7000}}, {}, exists}).error().code,
+            wire::ErrorCode::kShareSessionLimitReached);
+}
+
 }  // namespace
 }  // namespace tributary::share

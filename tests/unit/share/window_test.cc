@@ -19,8 +19,9 @@ class WindowTest : public testing::Test {
   std::vector<Acquired> fetch(Holder holder, int32_t records, bool is_exact = false,
                               int32_t batch_size = 500) {
     const auto from = window_.next_offset(terms_);
-    auto acquired = from ? window_.acquire(*from, log_, {holder, records, batch_size, is_exact}, terms_)
-                         : std::vector<Acquired>();
+    auto acquired = from
+                        ? window_.acquire(*from, log_, {holder, records, batch_size, is_exact}, terms_).ranges
+                        : std::vector<Acquired>();
     window_.check_invariants();
     return acquired;
   }
@@ -38,6 +39,17 @@ class WindowTest : public testing::Test {
 TEST_F(WindowTest, Acquire_RoundsUpToABatchUnlessExact) {
   EXPECT_THAT(fetch(kAnn, 3, true), ElementsAre(Acquired{0, 2, 1}));
   EXPECT_THAT(fetch(kBob, 8), ElementsAre(Acquired{3, 19, 1}));
+}
+
+TEST_F(WindowTest, FailingRecords_ShareNoResponseWithOtherPartitions) {
+  terms_.delivery_limit = 2;
+  EXPECT_THAT(fetch(kAnn, 3, true), ElementsAre(Acquired{0, 2, 1}));
+  window_.release(kAnn, terms_);
+  const Acquisition beside_others = window_.acquire(0, log_, {kAnn, 500, 500, false, true}, terms_);
+  EXPECT_TRUE(beside_others.ranges.empty() && beside_others.met_suspects);
+  const Acquisition alone = window_.acquire(0, log_, {kAnn, 500, 500}, terms_);
+  EXPECT_THAT(alone.ranges, ElementsAre(Acquired{0, 0, 2}));
+  EXPECT_TRUE(alone.met_suspects);
 }
 
 TEST_F(WindowTest, Acquire_CutsAtTheBatchSize) {
@@ -150,7 +162,7 @@ class RandomQueue {
     if (!from) return;
     const Wish wish{holder, static_cast<int32_t>(below(20)) + 1, 10, below(2) == 0};
     int64_t count = 0;
-    for (const Acquired& some : window_.acquire(*from, log_, wish, terms_)) {
+    for (const Acquired& some : window_.acquire(*from, log_, wish, terms_).ranges) {
       EXPECT_LE(some.deliveries, terms_.delivery_limit);
       for (Offset offset = some.first; offset <= some.last; ++offset, ++count) {
         EXPECT_FALSE(std::ranges::lower_bound(log_, offset, {}, &LogBatch::last)->is_void);

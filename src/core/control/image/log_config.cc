@@ -141,8 +141,10 @@ storage::LogConfig resolve_log_config(const Image& image, const config::Values& 
   read_retention(reader, config);
   read_produce_rules(reader, config);
   // The topic may be older than the registry.
-  if (wire::holds_schemas(topic) && !values.get_string("schema.registry.listen").empty())
+  if (wire::holds_schemas(topic) && !values.get_string("schema.registry.listen").empty()) {
     config.delete_policy = false;
+    if (topic == wire::kSchemasTopic) config.flush_messages = 1;
+  }
   config.producer_id_expiration_ms = broker_number(image, values, node, "producer.id.expiration.ms");
   config.max_producers = static_cast<size_t>(values.get_long("max.producers.per.partition"));
   config.inflated_limit = static_cast<size_t>(values.get_long("max.decompressed.batch.bytes"));

@@ -43,7 +43,6 @@ constexpr GroupSetting kGroupSettings[] = {
     {"streams.task.offset.interval.ms", "group.streams.min.task.offset.interval.ms", {}},
 };
 
-constexpr std::string_view kDeadLetterTopicSetting = "errors.deadletterqueue.topic.name";
 constexpr std::string_view kShareResetSetting = "share.auto.offset.reset";
 
 constexpr config::Setting offload_setting(std::string_view name) {
@@ -126,6 +125,10 @@ Checked<void> check_group_text(const config::Setting& setting, std::string_view 
   if (!text) return refuse(kInvalid, text.error().message);
   if (setting.name == kDeadLetterTopicSetting && text->starts_with("__"))
     return refuse(kInvalid, fmt::format("{} must not start with '__'.", setting.name));
+  if (setting.name == kDeadLetterTopicSetting && !text->empty()) {
+    if (const auto fault = topic_name_fault(*text))
+      return refuse(kInvalid, fmt::format("{}: {}", setting.name, *fault));
+  }
   if (setting.name == kShareResetSetting && *text != "latest" && *text != "earliest" && !reset_age_in(*text))
     return refuse(kInvalid, fmt::format("{} must be latest, earliest, or a duration of ISO 8601 as in "
                                         "by_duration:P1DT12H, not '{}'.",
@@ -189,26 +192,41 @@ ShareSettings share_settings(const Image& image, const config::Values& values, N
   return settings;
 }
 
+std::string dead_letter_fault(const DeadLetterTopic& topic) {
+  if (topic_name_fault(topic.name) || topic.name.starts_with("__"))
+    return fmt::format("{:?} cannot be the name of a topic for dead letters; change the group's {}",
+                       topic.name, kDeadLetterTopicSetting);
+  if (!topic.name.starts_with(topic.prefix))
+    return fmt::format("the name {} does not start with {:?}; choose another topic, or change {}", topic.name,
+                       topic.prefix, kDeadLetterPrefixSetting);
+  if (topic.takes_letters.value_or(topic.is_created)) return {};
+  if (topic.takes_letters)
+    return fmt::format("topic {} takes no dead letters; set {}=true for it", topic.name,
+                       kTakesDeadLettersSetting);
+  return fmt::format("topic {} does not exist; create it with {}=true, or set {}=true", topic.name,
+                     kTakesDeadLettersSetting, kCreateDeadLetterTopicsSetting);
+}
+
 std::string dead_letter_fault(const Image& image, const config::Values& values, NodeId node,
                               std::string_view topic) {
-  constexpr std::string_view kPrefix = "errors.deadletterqueue.topic.name.prefix";
-  constexpr std::string_view kCreate = "errors.deadletterqueue.auto.create.topics.enable";
-  constexpr std::string_view kEnable = "errors.deadletterqueue.group.enable";
   const ConfigView view(image, values, node);
-  if (topic_name_fault(topic) || topic.starts_with("__"))
-    return fmt::format("{:?} cannot be the name of a topic for dead letters; change the group's {}", topic,
-                       kDeadLetterTopicSetting);
-  if (const std::string prefix = view.broker_setting(kPrefix).value.value_or(""); !topic.starts_with(prefix))
-    return fmt::format("the name {} does not start with {:?}; choose another topic, or change {}", topic,
-                       prefix, kPrefix);
-  if (image.find_topic(topic)) {
-    if (view.topic_value(kEnable, image.find_config(ResourceType::kTopic, topic)) == "true") return {};
-    return fmt::format("topic {} takes no dead letters; set {}=true for it", topic, kEnable);
-  }
-  const std::string creates = view.broker_setting(kCreate).value.value_or("");
-  if (config::normalize_broker_config(kCreate, creates) == "true") return {};
-  return fmt::format("topic {} does not exist; create it with {}=true, or set {}=true", topic, kEnable,
-                     kCreate);
+  const std::string creates = view.broker_setting(kCreateDeadLetterTopicsSetting).value.value_or("");
+  DeadLetterTopic facts{std::string(topic),
+                        view.broker_setting(kDeadLetterPrefixSetting).value.value_or(""),
+                        config::normalize_broker_config(kCreateDeadLetterTopicsSetting, creates) == "true",
+                        {}};
+  if (image.find_topic(topic))
+    facts.takes_letters =
+        view.topic_value(kTakesDeadLettersSetting, image.find_config(ResourceType::kTopic, topic)) == "true";
+  return dead_letter_fault(facts);
+}
+
+bool needs_keys(const Image& image, const config::Values& values, NodeId node, std::string_view topic) {
+  const std::string policy =
+      ConfigView(image, values, node)
+          .topic_value("cleanup.policy", image.find_config(ResourceType::kTopic, topic))
+          .value_or("");
+  return policy.find("compact") != std::string::npos;
 }
 
 Checked<void> check_group_configs(const ConfigMap& configs, const SettingNames& touched,

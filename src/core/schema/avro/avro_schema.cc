@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "columns.h"
 #include "compatibility.h"
 #include "decoder.h"
 #include "encoder.h"
@@ -49,25 +50,23 @@ class AvroSchema final : public Schema {
                        *types_of(imports()));
   }
 
-  Result<std::vector<std::string>> why_cannot_read(const Schema& writer) const override {
-    return compare_types(*types_.root, *static_cast<const AvroSchema&>(writer).types_.root);
-  }
-
   Status to_json(ByteView data, std::string& out) const override { return decode(*types_.root, data, out); }
 
   Status from_json(std::string_view json, std::string_view, std::vector<uint8_t>& data) const override {
     return encode(*types_.root, json, data);
   }
 
-  Result<std::string> columns(ByteView) const override {
-    if (types_.root->kind != Kind::kRecord)
-      return fail(Errc::kUnsupported, fmt::format("the schema is {}, not a record", describe(*types_.root)));
-    return print_types(*types_.root, Style::kColumns);
+  Result<std::unique_ptr<Columns>> columns(ByteView, ColumnStyle) const override {
+    return columns_of(*types_.root, seeker_);
   }
 
   const Seeker* seeker() const override { return &seeker_; }
 
  private:
+  Result<std::vector<std::string>> compare(const Schema& writer, Policy) const override {
+    return compare_types(*types_.root, *static_cast<const AvroSchema&>(writer).types_.root);
+  }
+
   const Types types_;
   const FieldSeeker seeker_;
 };
@@ -78,7 +77,8 @@ class AvroSchema final : public Schema {
 Result<SchemaPtr> parse_avro(std::string_view text, std::vector<Import> imports, bool is_stored) {
   TRIBUTARY_ASSIGN(const avro::NamedTypes imported, avro::AvroSchema::types_of(imports));
   avro::Types types;
-  TRIBUTARY_TRY(avro::parse_types(text, imported, is_stored, types));
+  TRIBUTARY_TRY(
+      avro::parse_types(text, imported, is_stored ? avro::Origin::kStored : avro::Origin::kNew, types));
   return std::make_shared<const avro::AvroSchema>(std::move(types), std::move(imports));
 }
 

@@ -143,13 +143,10 @@ class BinaryWriter {
 
   bool put_logical(const Node& type, const JsonTree& json) {
     if (type.logical == Logical::kDecimal) {
-      auto bytes = formats::read_decimal(json.text, type.precision, type.scale);
-      if (bytes && std::ssize(*bytes) < type.size) {
-        steps_left_ -= type.size;
-        if (steps_left_ < 0) return false;
-        bytes->insert(bytes->begin(), type.size - bytes->size(), bytes->front() < 0x80 ? 0 : 0xff);
-      }
-      return put_binary(type, bytes);
+      const auto bytes = formats::read_decimal(json.text, type.precision, type.scale);
+      steps_left_ -= type.size;
+      if (bytes) formats::put_decimal(out_, *bytes, static_cast<size_t>(type.size));
+      return bytes.has_value();
     }
     if (json.is != Is::kString || type.kind == Kind::kString) return put_plain(type, json);
     if (type.logical == Logical::kUuid) return put_binary(type, formats::read_uuid(json.text));
@@ -163,8 +160,7 @@ class BinaryWriter {
 
   template <typename Real>
   bool put_real(const JsonTree& json, Real value) {
-    const auto bytes = std::bit_cast<std::array<uint8_t, sizeof(Real)>>(value);
-    out_.insert(out_.end(), bytes.begin(), bytes.end());
+    formats::put_real(out_, value);
     return json.is_number() ? std::isfinite(value) : is_special_number(json);
   }
 

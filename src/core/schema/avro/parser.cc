@@ -22,7 +22,8 @@ constexpr std::string_view kTypeAttributes[] = {"type",  "name",   "namespace", 
                                                 "items", "values", "fields",    "symbols", "size"};
 constexpr std::string_view kFieldAttributes[] = {"name", "type", "doc", "default", "order", "aliases"};
 constexpr int32_t kLargestSize = INT32_MAX - 8;  // of an array in Java
-constexpr size_t kLongestSpace = 255;            // each type in a namespace has a copy of it
+constexpr size_t kDeepestFile = 1000;  // levels of JSON; those of the rows and of merged columns add up
+constexpr size_t kLongestSpace = 255;  // each type in a namespace has a copy of it
 
 std::optional<Kind> kind_named(std::string_view name) {
   const auto* found = std::ranges::find(kKindNames, name == "error" ? "record" : name);
@@ -32,9 +33,9 @@ std::optional<Kind> kind_named(std::string_view name) {
 
 bool is_primitive(std::optional<Kind> kind) { return kind && *kind <= Kind::kString; }
 
-bool is_name(std::string_view name, bool is_stored) {
-  static const re2::RE2 kName(R"([\pL_][\pL\p{Nd}_]*)"), kStoredName(R"([\pL\p{Nd}_$@# -]+)");
-  return re2::RE2::FullMatch({name.data(), name.size()}, is_stored ? kStoredName : kName);
+bool is_name(std::string_view name, Origin origin) {
+  static const re2::RE2 kByOrigin[] = {R"([\pL_][\pL\p{Nd}_]*)", R"([\pL\p{Nd}_$@# -]+)", R"([A-Za-z_]\w*)"};
+  return re2::RE2::FullMatch({name.data(), name.size()}, kByOrigin[static_cast<size_t>(origin)]);
 }
 
 Name name_in(const std::string& space, const std::string& name) {
@@ -60,13 +61,18 @@ int32_t count_of(const JsonTree* json) {
   return is_integer ? std::max(-1, parse_number<int32_t>(json->text).value_or(-1)) : -1;
 }
 
-void take_logical_type(const JsonTree& json, Node& node) {
-  const std::string* name = json.find_string("logicalType");
-  if (name == nullptr) return;
+// Some readers refuse a file for a logical type that is known and invalid. And the bytes of a big-decimal
+// have a structure that JSON values would not follow.
+void take_logical_type(const JsonTree& json, Origin origin, Node& node) {
+  const std::string* found = json.find_string("logicalType");
+  const std::string name = found != nullptr ? *found : "";
   formats::ValueSchema::Type type{.kind = node.kind, .size = node.size};
   const JsonTree* scale = json.find("scale");
-  formats::set_logical_type(*name, count_of(json.find("precision")), scale ? count_of(scale) : 0, type);
-  if (type.precision > kMostDecimalDigits || node.size > kLongestDecimal) return;
+  const bool is_valid =
+      formats::set_logical_type(name, count_of(json.find("precision")), scale ? count_of(scale) : 0, type);
+  if (origin != Origin::kFile && (type.precision > kMostDecimalDigits || node.size > kLongestDecimal)) return;
+  if (origin == Origin::kFile && (!is_valid || name.empty() || name == "big-decimal"))
+    std::erase_if(node.properties, [](const JsonTree& property) { return property.key == "logicalType"; });
   node.logical = type.logical;
   node.precision = type.precision;
   node.scale = type.scale;
@@ -85,14 +91,15 @@ void drop_repeated(std::vector<T>& all) {
 
 class TypeReader {
  public:
-  TypeReader(const NamedTypes& imported, bool is_stored, Types& types)
-      : imported_(imported), is_stored_(is_stored), types_(types) {}
+  TypeReader(const NamedTypes& imported, Origin origin, Types& types)
+      : imported_(imported), origin_(origin), is_file_(origin == Origin::kFile), types_(types) {}
 
   bool uses_names_early() const { return uses_names_early_; }
 
   Status read_all(const JsonTree& json) {
     TRIBUTARY_ASSIGN(types_.root, read(json, ""));
     if (awaited_.empty()) return {};
+    path_ = first_uses_[awaited_.begin()->first];
     return refuse(
         fmt::format("the type '{:.200}' is not one of Avro's, and neither this schema nor its "
                     "references define it",
@@ -106,7 +113,7 @@ class TypeReader {
   }
 
   Status check_name(std::string_view name, std::string_view of) const {
-    if (is_name(name, is_stored_)) return {};
+    if (is_name(name, origin_)) return {};
     return refuse(fmt::format(
         "'{:.100}' cannot be {}: it must begin with a letter or _, and go on with letters, digits or _", name,
         of));
@@ -118,11 +125,7 @@ class TypeReader {
     const std::string* type = json.find_string("type");
     if (type == nullptr) return refuse("a type must be a name, a union, or an object whose 'type' is a name");
     const std::optional<Kind> kind = kind_named(*type);
-    if (!kind)
-      return refuse(
-          fmt::format("'{:.200}' is not one of Avro's types; to use a named type, write its name "
-                      "without an object around it",
-                      *type));
+    if (!kind) return find(*type, space);
     if (kind == Kind::kRecord || kind == Kind::kEnum || kind == Kind::kFixed)
       return read_named(json, *kind, space);
     Node& node = add(*kind);
@@ -133,7 +136,7 @@ class TypeReader {
       TRIBUTARY_ASSIGN(node.items, read(*items, space));
     }
     TRIBUTARY_TRY(read_properties(json, node));
-    take_logical_type(json, node);
+    take_logical_type(json, origin_, node);
     return &node;
   }
 
@@ -152,8 +155,9 @@ class TypeReader {
     }
     const std::string full = name.find('.') == std::string::npos ? Name{space, name}.full() : name;
     if (const Node* node = defined(full)) return node;
-    if (const Node* node = defined(name)) return node;
+    if (const Node* node = is_file_ ? nullptr : defined(name)) return node;  // only Java's library does that
     uses_names_early_ |= !begun_.contains(full);
+    first_uses_.try_emplace(full, path_);
     return &await(full);
   }
 
@@ -184,7 +188,7 @@ class TypeReader {
     if (text == nullptr) return refuse(fmt::format("the {} has no 'name'", name_of(kind)));
     Name name = name_in(space != nullptr ? *space : outer_space, *text);
     TRIBUTARY_TRY(check_name(name.simple, "the name of a type"));
-    if (name.space.size() > kLongestSpace)
+    if (name.space.size() > kLongestSpace && !is_file_)
       return refuse(fmt::format("a namespace has more than {} bytes", kLongestSpace));
     for (size_t begin = 0, end = 0; end < name.space.size(); begin = end + 1) {
       end = std::min(name.space.find('.', begin), name.space.size());
@@ -210,11 +214,12 @@ class TypeReader {
     TRIBUTARY_TRY(kind == Kind::kRecord
                       ? read_record(json, node)
                       : (kind == Kind::kEnum ? read_enum(json, node) : read_fixed(json, node)));
-    take_logical_type(json, node);
+    take_logical_type(json, origin_, node);
     TRIBUTARY_ASSIGN(const std::vector<std::string> aliases, read_aliases(json));
-    for (const std::string& alias : aliases)
-      TRIBUTARY_TRY(
-          check_name(node.aliases.emplace_back(name_in(node.name.space, alias)).simple, "an alias"));
+    for (const std::string& alias : aliases) {
+      node.aliases.push_back(name_in(node.name.space, alias));
+      if (!is_file_) TRIBUTARY_TRY(check_name(node.aliases.back().simple, "an alias"));
+    }
     drop_repeated(node.aliases);
     if (earlier == nullptr) {
       awaited_.erase(full);
@@ -228,7 +233,8 @@ class TypeReader {
   Status read_properties(const JsonTree& json, Node& node) const {
     node.properties = properties_of(json, kTypeAttributes);
     const bool has_parts = node.kind == Kind::kRecord || node.items != nullptr;
-    if (!has_parts || std::ranges::none_of(node.properties, has_huge_integer)) return {};
+    if (!has_parts || origin_ != Origin::kNew || std::ranges::none_of(node.properties, has_huge_integer))
+      return {};
     return refuse("a property has an integer of more than 64 bits, which Java's clients cannot read there");
   }
 
@@ -238,8 +244,10 @@ class TypeReader {
     if (all == nullptr) return aliases;
     for (const JsonTree& alias : all->parts)
       if (alias.is == Is::kString) aliases.push_back(alias.text);
-    if (all->is != Is::kArray || aliases.size() != all->parts.size())
-      return refuse("'aliases' must be an array of strings");
+    if (all->is != Is::kArray || aliases.size() != all->parts.size()) {
+      if (!is_file_) return refuse("'aliases' must be an array of strings");
+      aliases.clear();
+    }
     drop_repeated(aliases);
     return aliases;
   }
@@ -248,7 +256,7 @@ class TypeReader {
     const JsonTree* fields = json.find("fields");
     if (fields == nullptr || fields->is != Is::kArray)
       return refuse(fmt::format("the record '{:.200}' has no array 'fields'", node.label()));
-    node.is_error = *json.find_string("type") == "error";
+    node.is_error = !is_file_ && *json.find_string("type") == "error";
     node.outer = std::exchange(record_, &node);
     for (const JsonTree& field : fields->parts) {
       const std::string* name = field.find_string("name");
@@ -271,9 +279,10 @@ class TypeReader {
     field.doc = doc_of(json);
     if (const JsonTree* order = json.find("order")) {
       field.order = to_lower(order->text);
-      if (field.order != "ascending" && field.order != "descending" && field.order != "ignore")
+      const bool is_unusual = field.order == "descending" || field.order == "ignore";
+      if (!is_unusual && field.order != "ascending" && !is_file_)
         return refuse("'order' must be ascending, descending or ignore");
-      if (field.order == "ascending") field.order.clear();
+      if (!is_unusual) field.order.clear();
     }
     if (const JsonTree* value = json.find("default")) field.default_value = as_default(*field.type, *value);
     field.properties = properties_of(json, kFieldAttributes);
@@ -294,9 +303,9 @@ class TypeReader {
     }
     std::erase_if(node.properties, [](const JsonTree& property) { return property.key == "default"; });
     if (const std::string* symbol = json.find_string("default")) {
-      if (!node.places.contains(*symbol))
+      if (node.places.contains(*symbol)) node.default_symbol = *symbol;
+      if (!node.default_symbol && origin_ == Origin::kNew)
         return refuse(fmt::format("the default '{:.100}' is not a symbol of the enum", *symbol));
-      node.default_symbol = *symbol;
     }
     return {};
   }
@@ -313,30 +322,33 @@ class TypeReader {
   }
 
   const NamedTypes& imported_;
-  const bool is_stored_;
+  const Origin origin_;
+  const bool is_file_;
   Types& types_;
   std::map<Kind, const Node*> primitives_;  // without properties
   std::map<std::string, Node*> awaited_;    // their definitions have not ended
   std::set<std::string> begun_;
-  bool uses_names_early_ = false;       // before their definition has begun
-  std::vector<std::string_view> path_;  // of the field that is read
-  const Node* record_ = nullptr;        // which has that field
+  bool uses_names_early_ = false;                                    // before their definition has begun
+  std::vector<std::string_view> path_;                               // of the field that is read
+  std::map<std::string, std::vector<std::string_view>> first_uses_;  // the paths at which names were awaited
+  const Node* record_ = nullptr;                                     // which has that field
 };
 
 }  // namespace
 
-Status parse_types(std::string_view text, const NamedTypes& imported, bool is_stored, Types& types) {
-  const auto json = read_tree(text, kDeepestSchema);
+Status parse_types(std::string_view text, const NamedTypes& imported, Origin origin, Types& types) {
+  const size_t deepest = origin == Origin::kFile ? kDeepestFile : kDeepestSchema;
+  const auto json = read_tree(text, deepest);
   if (!json) return fail(json.error().code, "the schema " + json.error().message);
-  TypeReader reader(imported, is_stored, types);
+  TypeReader reader(imported, origin, types);
   TRIBUTARY_TRY(reader.read_all(*json));
-  TRIBUTARY_TRY(check_depth(*types.root));
-  if (is_stored) return {};
+  TRIBUTARY_TRY(check_depth(*types.root, deepest));
+  if (origin != Origin::kNew) return {};
   TRIBUTARY_TRY(check_defaults(types));
   if (!reader.uses_names_early()) return {};
   // The registry stores the printed text, in which definitions have moved to their first use.
   Types again;
-  TypeReader second(imported, false, again);
+  TypeReader second(imported, origin, again);
   if (second.read_all(
           read_tree(print_types(*types.root, Style::kJava, imported), kDeepestSchema).value_or(JsonTree())) &&
       check_defaults(again))

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "tributary/schema/schema.h"
-
 namespace tributary::schema::avro {
 namespace {
 
@@ -25,13 +23,13 @@ class TypePrinter {
       return append_string(name_of(node.kind), out_);
     }
     out_ += "{\"type\":";
-    append_string(node.is_error && style_ != Style::kColumns ? "error" : name_of(node.kind), out_);
+    append_string(node.is_error ? "error" : name_of(node.kind), out_);
     if (node.is_named()) put_definition(node, space);
     if (node.items != nullptr) {
       put_key(node.kind == Kind::kMap ? "values" : "items");
       put(*node.items, space);
     }
-    if (style_ != Style::kColumns || node.logical != Logical::kNone) put_properties(node.properties);
+    put_properties(node.properties);
     put_aliases(node.aliases, [&](const Name& alias) { put_reference(alias, node.name.space); });
     out_ += '}';
   }
@@ -58,24 +56,18 @@ class TypePrinter {
     out_ += ']';
   }
 
-  // Readers differ in what a name without a dot means. The columns must be exactly the decoder's types,
-  // because their values are not checked again.
-  std::string full_name(const Name& name) const {
-    return style_ == Style::kColumns ? name.space + '.' + name.simple : name.full();
-  }
-
   void put_reference(const Name& name, const std::string& space) {
     const bool is_short =
         style_ == Style::kJava && name.space == space && std::ranges::count(kKindNames, name.simple) == 0;
-    append_string(is_short ? name.simple : full_name(name), out_);
+    append_string(is_short ? name.simple : name.full(), out_);
   }
 
   void put_definition(const Node& node, const std::string& space) {
     const Name& name = node.name;
-    put_member("name", style_ == Style::kJava ? name.simple : full_name(name));
+    put_member("name", style_ == Style::kJava ? name.simple : name.full());
     if (name.space != space && (style_ == Style::kJava || name.space.empty()))
       put_member("namespace", name.space);
-    if (node.doc && style_ != Style::kColumns) put_member("doc", *node.doc);
+    if (node.doc) put_member("doc", *node.doc);
     if (node.kind == Kind::kRecord) {
       put_key("fields");
       put_list(node.fields, [&](const Field& field) { put_field(field, name.space); });
@@ -94,22 +86,20 @@ class TypePrinter {
     append_string(field.name, out_);
     put_key("type");
     put(*field.type, space);
-    if (style_ != Style::kColumns) {
-      if (field.doc) put_member("doc", *field.doc);
-      if (field.default_value) {
-        put_key("default");
-        append_tree(*field.default_value, out_);
-      }
-      if (!field.order.empty()) put_member("order", field.order);
-      put_aliases(field.aliases, [&](const std::string& alias) { append_string(alias, out_); });
-      put_properties(field.properties);
+    if (field.doc) put_member("doc", *field.doc);
+    if (field.default_value) {
+      put_key("default");
+      append_tree(*field.default_value, out_);
     }
+    if (!field.order.empty()) put_member("order", field.order);
+    put_aliases(field.aliases, [&](const std::string& alias) { append_string(alias, out_); });
+    put_properties(field.properties);
     out_ += '}';
   }
 
   template <typename Alias, typename Put>
   void put_aliases(std::vector<Alias> aliases, Put put_one) {
-    if (aliases.empty() || style_ == Style::kColumns) return;
+    if (aliases.empty()) return;
     if (style_ == Style::kNormalized) std::ranges::sort(aliases);
     put_key("aliases");
     put_list(aliases, put_one);
@@ -199,12 +189,12 @@ std::string print_types(const Node& root, Style style, const NamedTypes& known) 
   return std::move(printer).finish();
 }
 
-Status check_depth(const Node& root) {
-  if (DepthCheck().fits(root, kDeepestSchema)) return {};
+Status check_depth(const Node& root, size_t deepest) {
+  if (DepthCheck().fits(root, static_cast<int>(deepest))) return {};
   return fail(
       Errc::kTooLarge,
       fmt::format("the schema has more than {} levels when each type is written where it is first used",
-                  kDeepestSchema));
+                  deepest));
 }
 
 bool is_same_definition(const Node& a, const Node& b) {

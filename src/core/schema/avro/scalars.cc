@@ -8,6 +8,7 @@
 #include <cmath>
 
 #include "tributary/formats/avro_encoding.h"
+#include "tributary/schema/numbers.h"
 
 namespace tributary::schema::avro {
 namespace {
@@ -78,7 +79,7 @@ std::string decimal_text(std::string_view bytes, size_t scale) {
   return text;
 }
 
-FieldValue decimal_value(std::string_view bytes, int32_t scale) {
+FieldValue decimal_value(std::string_view bytes, int32_t scale, std::forward_list<std::string>& texts) {
   // The quotient of two doubles that are exact is the double nearest to the decimal.
   constexpr size_t kExactBytes = 6;
   constexpr int32_t kExactPower = 22;
@@ -89,9 +90,7 @@ FieldValue decimal_value(std::string_view bytes, int32_t scale) {
     for (int32_t i = 0; i < scale; ++i) power *= 10;
     return scale == 0 ? FieldValue(whole) : FieldValue(static_cast<double>(whole) / power);
   }
-  const std::string text = decimal_text(bytes, static_cast<size_t>(scale));
-  if (const auto whole = number_in<int64_t>(text)) return *whole;
-  return *number_in<double>(text);
+  return number_of_text(texts.emplace_front(decimal_text(bytes, static_cast<size_t>(scale))));
 }
 
 std::string_view bytes_text(const Node& type, std::string_view bytes, std::forward_list<std::string>& texts) {
@@ -148,7 +147,7 @@ FieldValue value_of(const Node& type, const Scalar& value, std::forward_list<std
       return std::string_view(type.symbols[static_cast<size_t>(value.number)]);
     case Kind::kBytes:
     case Kind::kFixed:
-      if (type.logical == Logical::kDecimal) return decimal_value(value.bytes, type.scale);
+      if (type.logical == Logical::kDecimal) return decimal_value(value.bytes, type.scale, texts);
       return bytes_text(type, value.bytes, texts);
     default:
       return {};

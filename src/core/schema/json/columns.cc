@@ -1,23 +1,32 @@
 #include "json/columns.h"
 
 #include "json/facts.h"
+#include "tributary/formats/json_encoder.h"
 
 namespace tributary::schema::json_schema {
 namespace {
 
+using formats::ValueSchema;
+
 // A part that has no fixed shape, or is beyond these limits, is one column with its JSON text.
 constexpr size_t kMostColumns = 2000, kDeepestColumn = 32;
-constexpr std::string_view kJsonTextColumn = R"({"type":"string","jsonForm":"text"})";
 
 constexpr size_t kColumnSteps = 200'000;
 
 class ColumnFinder {
+  using Kind = ValueSchema::Kind;
+  using Use = ValueSchema::Use;
+
  public:
-  Result<std::string> run(const Node& root) {
-    std::string record = column_of(Facts().with(&root, effort_).only(kObject), false);
+  explicit ColumnFinder(ColumnStyle style) : is_stable_(style == ColumnStyle::kStable) {}
+
+  Result<ValueSchema> run(const Node& root) && {
+    const Use use = column_of({Facts().with(&root, effort_).only(kObject)}, {}, false);
     if (!effort_.status()) return none(effort_.status().error().message);
-    if (!record.starts_with(R"({"type":"record")")) return none("it is not one object with properties");
-    return record;
+    if (use.null_at >= 0 || schema_.types[use.type].kind != Kind::kRecord)
+      return none("it is not one object with properties");
+    schema_.root = use.type;
+    return std::move(schema_);
   }
 
  private:
@@ -29,7 +38,7 @@ class ColumnFinder {
   Kinds split(const Facts& facts, std::vector<Facts>& ways) {
     if (facts.kinds == 0 || !effort_.descend()) return 0;
     Kinds kinds = 0;
-    const bool is_record = facts.kinds == kObject && !names_of(facts).empty();
+    const bool is_record = facts.kinds == kObject && !names_of(facts.nodes).empty();
     if (const Nodes* branches = is_record ? nullptr : facts.open_union(effort_)) {
       for (const Node* branch : *branches) kinds |= split(facts.with(branch, effort_), ways);
     } else {
@@ -42,84 +51,164 @@ class ColumnFinder {
     return kinds;
   }
 
-  std::set<std::string_view> names_of(const Facts& facts) {
+  std::set<std::string_view> names_of(const Nodes& nodes) {
     std::set<std::string_view> names;
-    for (const Node* node : facts.nodes)
+    for (const Node* node : nodes)
       for (const auto& [name, schema] : node->properties)
         if (effort_.spend(1 + name.size() / kBytesPerStep)) names.insert(name);
     return names;
   }
 
-  std::string column_of(const Facts& facts, bool is_optional) {
-    std::vector<Facts> ways;
-    const Kinds kinds = ++columns_ > kMostColumns ? kAnyKind : split(facts, ways);
-    std::vector<std::string> types;
-    if (is_optional || (kinds & kNull) != 0 || kinds == 0) types.emplace_back(R"("null")");
-    const bool has_parts = (kinds & (kObject | kArray)) != 0;
-    std::optional<std::string> shape = ways.size() == 1 ? shape_of(ways.front(), kinds) : std::nullopt;
-    if (has_parts && !shape) {
-      types.emplace_back(kJsonTextColumn);
-    } else {
-      if ((kinds & kBoolean) != 0) types.emplace_back(R"("boolean")");
-      if ((kinds & kNumber) != 0) types.emplace_back((kinds & kFraction) != 0 ? R"("double")" : R"("long")");
-      if ((kinds & kString) != 0 || (kinds & ~kNull) == 0) types.emplace_back(R"("string")");
-      if (shape) types.push_back(std::move(*shape));
-    }
-    return types.size() == 1 ? types.front() : fmt::format("[{}]", fmt::join(types, ","));
+  // Returns the schemas that apply to the value only under a condition: `maybe`, and those beside the facts.
+  Nodes conditional_nodes(const Facts& facts, const Nodes& maybe) {
+    std::set<const Node*> known(facts.nodes.begin(), facts.nodes.end());
+    Nodes found;
+    for (const Nodes* nodes : {&facts.nodes, &maybe})
+      for (const Node* node : *nodes)
+        for (const Node* member : family_of(*node, effort_))
+          if (known.insert(member).second) found.push_back(member);
+    return found;
   }
 
-  // These return null if the array or object has no fixed shape.
-  std::optional<std::string> shape_of(const Facts& facts, Kinds kinds) {
-    if ((kinds & (kObject | kArray)) == (kObject | kArray)) return std::nullopt;
-    Nodes shaping = facts.nodes;  // without references, which differ from place to place
+  uint32_t add_text(ValueSchema::JsonForm form) {
+    return schema_.add({.kind = Kind::kString, .json_form = form});
+  }
+
+  // The value fits one of the `choices`, and perhaps some of `maybe`.
+  Use column_of(const std::vector<Facts>& choices, const Nodes& maybe, bool is_optional) {
+    std::vector<Facts> ways;
+    Kinds kinds = ++columns_ > kMostColumns ? kAnyKind : 0;
+    for (size_t i = 0; columns_ <= kMostColumns && i < choices.size(); ++i) kinds |= split(choices[i], ways);
+    std::vector<uint32_t> types;
+    if (is_optional || (kinds & kNull) != 0 || kinds == 0) types.push_back(schema_.add({Kind::kNull}));
+    const std::optional<uint32_t> shape = shape_of(ways, maybe, kinds);
+    if ((kinds & (kObject | kArray)) != 0 && !shape) {
+      types.push_back(add_text(ValueSchema::JsonForm::kText));
+    } else {
+      if ((kinds & kBoolean) != 0) types.push_back(schema_.add({Kind::kBoolean}));
+      if ((kinds & kNumber) != 0)
+        types.push_back(schema_.add({(kinds & kFraction) != 0 ? Kind::kDouble : Kind::kLong}));
+      if ((kinds & kString) != 0 || (kinds & ~kNull) == 0) types.push_back(schema_.add({Kind::kString}));
+      if (shape) types.push_back(*shape);
+    }
+    return types.size() == 1 ? Use{types.front()} : schema_.add_union(types);
+  }
+
+  // These return null if the array or object has no fixed shape. Several objects with properties share a
+  // record.
+  std::optional<uint32_t> shape_of(const std::vector<Facts>& ways, Nodes maybe, Kinds kinds) {
+    if (ways.empty() || (kinds & (kObject | kArray)) == (kObject | kArray)) return std::nullopt;
+    const auto has_names = [&](const Facts& way) { return !names_of(way.nodes).empty(); };
+    if (ways.size() > 1 && (!is_stable_ || (kinds & kArray) != 0 || !std::ranges::all_of(ways, has_names)))
+      return std::nullopt;
+    Nodes shaping;  // without references, which differ from place to place
+    for (const Facts& way : ways) shaping.insert(shaping.end(), way.nodes.begin(), way.nodes.end());
+    if (ways.size() > 1) maybe.insert(maybe.end(), shaping.begin(), shaping.end());
     std::erase_if(shaping, [](const Node* node) {
       return node->properties.empty() && node->other_properties == nullptr && node->other_items == nullptr;
     });
     if (open_.size() == kDeepestColumn || std::ranges::count(open_, shaping) > 0) return std::nullopt;
     open_.push_back(std::move(shaping));
-    std::optional<std::string> shape = (kinds & kArray) != 0 ? array_of(facts) : object_of(facts);
+    const Facts facts = ways.size() == 1 ? ways.front() : Facts{kObject};
+    maybe = conditional_nodes(facts, maybe);
+    const std::optional<uint32_t> shape =
+        (kinds & kArray) != 0 ? array_of(facts, maybe) : object_of(facts, maybe);
     open_.pop_back();
     return shape;
   }
 
-  std::optional<std::string> array_of(const Facts& facts) {
+  std::optional<uint32_t> array_of(const Facts& facts, const Nodes& maybe) {
     if (std::ranges::any_of(facts.nodes, [](const Node* node) { return !node->first_items.empty(); }))
       return std::nullopt;
-    return fmt::format(R"({{"type":"array","items":{}}})", column_of(facts.item(0, effort_), false));
-  }
-
-  std::optional<std::string> object_of(const Facts& facts) {
-    const std::set<std::string_view> names = names_of(facts);
-    if (names.empty()) return map_of(facts);
-    std::vector<std::string> fields;
-    fields.reserve(names.size());
-    for (const std::string_view name : names) {
-      const std::string type =
-          column_of(facts.property(name, effort_), !facts.requires_property(name, effort_));
-      fields.push_back(fmt::format(R"({{"name":{},"type":{}}})", json_text(Json(std::string(name))), type));
+    Nodes items;
+    for (const Node* node : maybe) {
+      items.insert(items.end(), node->first_items.begin(), node->first_items.end());
+      if (node->other_items != nullptr) items.push_back(node->other_items);
     }
-    return fmt::format(R"({{"type":"record","name":"Object_{}","fields":[{}]}})", ++records_,
-                       fmt::join(fields, ","));
+    return schema_.add({.kind = Kind::kArray, .items = column_of({facts.item(0, effort_)}, items, false)});
   }
 
-  std::optional<std::string> map_of(const Facts& facts) {
+  ValueSchema::Field field_of(std::string_view name, const Facts& facts, const Nodes& maybe,
+                              bool is_conditional) {
+    Nodes declared;
+    std::vector<Facts> choices;
+    for (const Node* node : maybe)
+      if (effort_.spend(1) && node->properties.contains(name)) declared.push_back(node->properties.at(name));
+    const Facts always = facts.property(name, effort_);
+    for (size_t i = 0; is_conditional && i < declared.size(); ++i)
+      choices.push_back(always.with(declared[i], effort_));
+    std::ranges::sort(choices, {},
+                      [](const Facts& one) { return one.nodes.empty() ? 0 : one.nodes.back()->number; });
+    choices.erase(std::ranges::unique(choices).begin(), choices.end());
+    if (!is_conditional) choices = {always};
+    const Use use = column_of(choices, declared, is_conditional || !facts.requires_property(name, effort_));
+    return {std::string(name), use, schema_.null_of(use)};
+  }
+
+  // Properties that a pattern or additionalProperties describes have no names of their own.
+  static bool describes_others(const Node* node) {
+    const Node* others =
+        node->other_properties != nullptr ? node->other_properties : node->unevaluated_properties;
+    return !node->pattern_properties.empty() || (others != nullptr && others->kinds != 0 &&
+                                                 (others->kinds != kAnyKind || !others->beside().empty()));
+  }
+
+  std::optional<uint32_t> object_of(const Facts& facts, const Nodes& maybe) {
+    const std::set<std::string_view> names = names_of(facts.nodes), conditional = names_of(maybe);
+    if (names.empty() && (!is_stable_ || conditional.empty())) return map_of(facts, maybe);
+    ValueSchema::Type record{Kind::kRecord};
+    for (const std::string_view name : names) record.fields.push_back(field_of(name, facts, maybe, false));
+    record.name = is_stable_ ? "Object" : fmt::format("Object_{}", ++records_);
+    for (const std::string_view name : conditional)
+      if (!names.contains(name)) record.fields.push_back(field_of(name, facts, maybe, true));
+    if (std::ranges::any_of(facts.nodes, describes_others) || std::ranges::any_of(maybe, describes_others)) {
+      std::string name = "additionalProperties";
+      while (names.contains(name) || conditional.contains(name)) name += '_';
+      record.fields.push_back({name, {add_text(ValueSchema::JsonForm::kOthers), 0}});
+    }
+    return schema_.add(std::move(record));
+  }
+
+  std::optional<uint32_t> map_of(const Facts& facts, const Nodes& maybe) {
     Facts others;
     for (const Node* node : facts.nodes) {
       if (!node->pattern_properties.empty()) return std::nullopt;
       others = others.with(node->other_properties, effort_);
     }
-    const std::string values = column_of(others, false);
-    if (values == fmt::format(R"(["null",{}])", kJsonTextColumn)) return std::nullopt;  // it is free-form
-    return fmt::format(R"({{"type":"map","values":{}}})", values);
+    Nodes values;
+    for (const Node* node : maybe) {
+      for (const auto& [name, schema] : node->properties) values.push_back(schema);
+      if (node->other_properties != nullptr) values.push_back(node->other_properties);
+    }
+    const Use use = column_of({others}, values, false);
+    if (use.null_at >= 0 && schema_.types[use.type].json_form == ValueSchema::JsonForm::kText)
+      return std::nullopt;  // it is free-form
+    return schema_.add({.kind = Kind::kMap, .items = use});
   }
 
+  const bool is_stable_;
+  ValueSchema schema_;
   std::vector<Nodes> open_;  // what shapes each array or object around the column
   Effort effort_{kColumnSteps};
   size_t columns_ = 0, records_ = 0;
 };
 
+class JsonColumns final : public Columns {
+ public:
+  explicit JsonColumns(ValueSchema types) : Columns(std::move(types)) {}
+
+  std::optional<ByteView> read(ByteView data, Scratch& scratch) const override {
+    scratch.bytes.clear();
+    return scratch.json.encode(data, types(), scratch.bytes) ? std::optional<ByteView>(scratch.bytes)
+                                                             : std::nullopt;
+  }
+};
+
 }  // namespace
 
-Result<std::string> columns_of(const Node& root) { return ColumnFinder().run(root); }
+Result<std::unique_ptr<Columns>> columns_of(const Node& root, ColumnStyle style) {
+  TRIBUTARY_ASSIGN(ValueSchema types, ColumnFinder(style).run(root));
+  return std::make_unique<JsonColumns>(std::move(types));
+}
 
 }  // namespace tributary::schema::json_schema

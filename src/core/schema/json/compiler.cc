@@ -11,11 +11,14 @@ constexpr size_t kMostNodes = 50'000, kLongestAddress = 2000;
 
 class Compiler {
  public:
+  explicit Compiler(bool is_stored) : is_stored_(is_stored) {}
+
   Result<std::deque<Node>> run(const Document& document) && {
     TRIBUTARY_TRY(open(document));
     for (; !references_.empty(); references_.pop_front()) {
       const Reference& reference = references_.front();
       const auto target = follow(reference);
+      if (!target && is_stored_ && target.error().code == Errc::kInvalidArgument) continue;
       if (!target)
         return fail(target.error().code,
                     fmt::format("$ref '{}': {}", shown_name(reference.text), target.error().message));
@@ -94,6 +97,7 @@ class Compiler {
       node.kinds = json.get<bool>() ? kAnyKind : 0;
       return &node;
     }
+    if (!json.is_object() && is_stored_ && &json != outer.json) return &node;
     if (!json.is_object())
       return fail(Errc::kInvalidArgument,
                   fmt::format(": a schema is an object, true or false, not {}", shown(json)));
@@ -104,10 +108,10 @@ class Compiler {
       return compile_at(part, *within, '/' + steps);
     };
     Node ignored;
-    TRIBUTARY_TRY(read_keywords(json, draft, read_part, is_only_reference ? ignored : node));
+    TRIBUTARY_TRY(read_keywords(json, draft, is_stored_, read_part, is_only_reference ? ignored : node));
     node.has_default |= ignored.has_default;
     for (const char* keyword : {"$ref", draft == Draft::k2019 ? "$recursiveRef" : "$dynamicRef"}) {
-      if (!json.contains(keyword)) continue;
+      if (!json.contains(keyword) || (is_stored_ && !json[keyword].is_string())) continue;
       if (!json[keyword].is_string())
         return fail(Errc::kInvalidArgument, fmt::format("/{}: it must be a string", keyword));
       references_.push_back({&node, within, json[keyword].get_ref<const std::string&>()});
@@ -192,6 +196,7 @@ class Compiler {
     node.unevaluated_items = nullptr;
   }
 
+  const bool is_stored_;
   std::deque<Node> nodes_;
   std::map<const Json*, const Node*> compiled_;
   std::map<const Document*, File> files_;
@@ -201,6 +206,8 @@ class Compiler {
 
 }  // namespace
 
-Result<std::deque<Node>> compile(const Document& document) { return Compiler().run(document); }
+Result<std::deque<Node>> compile(const Document& document, bool is_stored) {
+  return Compiler(is_stored).run(document);
+}
 
 }  // namespace tributary::schema::json_schema

@@ -19,7 +19,8 @@ class Document : public Schema {
 };
 
 // The first node is the root. The nodes are valid as long as the document is. No way from a node leads back
-// to it without going into a property or an item.
-Result<std::deque<Node>> compile(const Document& document);
+// to it without going into a property or an item. With `is_stored`, a part that is no schema and a
+// reference that leads nowhere allow any value.
+Result<std::deque<Node>> compile(const Document& document, bool is_stored);
 
 }  // namespace tributary::schema::json_schema

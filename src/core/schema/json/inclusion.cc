@@ -12,6 +12,8 @@ constexpr size_t kComparisonSteps = 2'000'000, kStepsOfPair = 4, kMostMessages =
 // only decides. A second one follows the pairs that failed, and gives the reasons.
 class Inclusion {
  public:
+  explicit Inclusion(Policy policy) : is_lenient_(policy == Policy::kLenient) {}
+
   Result<std::vector<std::string>> run(const Node& reader, const Node& writer) && {
     explains_ = true;
     const bool is_covered = covers(&reader, about(&writer));
@@ -233,7 +235,8 @@ class Inclusion {
       return refuse(
           "the reader adds the property '{}' to an open object, so the writer's data may have any value "
           "under that "
-          "name; close objects with \"additionalProperties\": false from their first version on",
+          "name; close objects with \"additionalProperties\": false from their first version on, or set "
+          "compatibilityPolicy to LENIENT",
           shown_name(name));
     if (schema->kinds == 0)
       return refuse("the writer has the property '{}', but the reader's object is closed and lacks it",
@@ -244,7 +247,12 @@ class Inclusion {
   bool properties(const Node& reader, const Facts& writer) {
     const bool has_rule_for_all = reader.other_properties != nullptr || !reader.pattern_properties.empty();
     std::set<std::string_view> names = names_in({&reader});
-    if (has_rule_for_all) names.merge(names_in(writer.nodes));
+    std::set<std::string_view> of_writer = has_rule_for_all || is_lenient_ ? names_in(writer.nodes) : names;
+    if (is_lenient_) {
+      std::erase_if(names, [&](std::string_view name) { return !of_writer.contains(name); });
+    } else {
+      names.merge(of_writer);
+    }
     return for_all(names, [&](std::string_view name) {
       const Facts written = writer.property(name, effort_);
       return for_all(schemas_of_property(reader, name, effort_),
@@ -256,7 +264,7 @@ class Inclusion {
   // patterns.
   bool unnamed(const Node& reader, const Node* schema, std::optional<std::string_view> pattern,
                const Facts& writer) {
-    return holds(schema, {}) || some_fact(writer, [&](const Node& fact) {
+    return is_lenient_ || holds(schema, {}) || some_fact(writer, [&](const Node& fact) {
              if (pattern && fact.pattern_properties.contains(*pattern))
                return holds(schema, about(fact.pattern_properties.at(*pattern)));
              return holds(schema, about(fact.other_properties)) &&
@@ -301,7 +309,7 @@ class Inclusion {
 
   bool unevaluated(const Node& reader, const Facts& writer) {
     const Node* rest = reader.unevaluated_properties;
-    if (holds(rest, {})) return true;
+    if (is_lenient_ || holds(rest, {})) return true;
     std::set<std::string_view> patterns;
     for (const Node* member : family_of(reader, effort_))
       for (const auto& [pattern, schema] : member->pattern_properties)
@@ -364,6 +372,7 @@ class Inclusion {
     return covers(reader.then, met) && covers(reader.otherwise, unmet);
   }
 
+  const bool is_lenient_;
   Effort effort_{kComparisonSteps};
   Verdicts verdicts_;
   std::vector<Verdicts::iterator> proven_;
@@ -374,8 +383,8 @@ class Inclusion {
 
 }  // namespace
 
-Result<std::vector<std::string>> compare_schemas(const Node& reader, const Node& writer) {
-  return Inclusion().run(reader, writer);
+Result<std::vector<std::string>> compare_schemas(const Node& reader, const Node& writer, Policy policy) {
+  return Inclusion(policy).run(reader, writer);
 }
 
 }  // namespace tributary::schema::json_schema

@@ -8,6 +8,6 @@
 namespace tributary::schema::json_schema {
 
 // See Schema::why_cannot_read().
-Result<std::vector<std::string>> compare_schemas(const Node& reader, const Node& writer);
+Result<std::vector<std::string>> compare_schemas(const Node& reader, const Node& writer, Policy policy);
 
 }  // namespace tributary::schema::json_schema

@@ -7,6 +7,7 @@
 #include "json/inclusion.h"
 #include "json/validator.h"
 #include "tributary/base/text_input.h"
+#include "tributary/formats/json_numbers.h"
 
 namespace tributary::schema::json_schema {
 namespace {
@@ -49,8 +50,8 @@ class JsonSchema final : public Document {
   JsonSchema(Json json, std::string text, std::vector<Import> imports)
       : Document(std::move(json), std::move(imports)), text_(std::move(text)) {}
 
-  Status link() {
-    TRIBUTARY_ASSIGN(nodes_, compile(*this));
+  Status link(bool is_stored) {
+    TRIBUTARY_ASSIGN(nodes_, compile(*this, is_stored));
     return {};
   }
 
@@ -59,16 +60,16 @@ class JsonSchema final : public Document {
     return form == Form::kNormalized ? json_text(json()) : text_;
   }
 
-  Result<std::vector<std::string>> why_cannot_read(const Schema& writer) const override {
-    return compare_schemas(nodes_.front(), static_cast<const JsonSchema&>(writer).nodes_.front());
-  }
-
   Status to_json(ByteView data, std::string& out) const override {
     if (data.size() > kLongestJson)
       return fail(Errc::kTooLarge, fmt::format("the record has more than {} bytes", kLongestJson));
     simdjson::dom::parser parser;
     simdjson::error_code error = parser.allocate(data.size(), kDeepestValue);
     if (!error) error = data.empty() ? simdjson::EMPTY : parser.parse(data.data(), data.size()).error();
+    if (error == simdjson::NUMBER_ERROR) {
+      std::vector<std::string_view> numbers;
+      error = parser.parse(formats::set_numbers_aside(as_text(data), numbers)).error();
+    }
     if (error == simdjson::DEPTH_ERROR)
       return fail(Errc::kTooLarge, fmt::format("the record has more than {} levels", kDeepestValue));
     if (error)
@@ -86,20 +87,26 @@ class JsonSchema final : public Document {
     return {};
   }
 
-  Result<std::string> columns(ByteView) const override { return columns_of(nodes_.front()); }
+  Result<std::unique_ptr<Columns>> columns(ByteView, ColumnStyle style) const override {
+    return columns_of(nodes_.front(), style);
+  }
 
  private:
+  Result<std::vector<std::string>> compare(const Schema& writer, Policy policy) const override {
+    return compare_schemas(nodes_.front(), static_cast<const JsonSchema&>(writer).nodes_.front(), policy);
+  }
+
   const std::string text_;
   std::deque<Node> nodes_;
 };
 
 }  // namespace
 
-Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports) {
+Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports, bool is_stored) {
   std::string compact;
   TRIBUTARY_ASSIGN(Json json, read_limited(text, kDeepestSchema, compact));
   auto schema = std::make_shared<JsonSchema>(std::move(json), std::move(compact), std::move(imports));
-  TRIBUTARY_TRY(schema->link());
+  TRIBUTARY_TRY(schema->link(is_stored));
   return schema;
 }
 

@@ -6,6 +6,7 @@
 
 namespace tributary::schema::json_schema {
 
-Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports);
+// For `is_stored`, see parse_stored().
+Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports, bool is_stored);
 
 }  // namespace tributary::schema::json_schema

@@ -6,8 +6,8 @@ namespace {
 // Keeps the first fault, and then finds no more keywords.
 class KeywordReader {
  public:
-  KeywordReader(const Json& object, Draft draft, const ReadPart& read_part, Node& node)
-      : object_(object), draft_(draft), read_part_(read_part), node_(node) {}
+  KeywordReader(const Json& object, Draft draft, bool is_stored, const ReadPart& read_part, Node& node)
+      : object_(object), draft_(draft), is_stored_(is_stored), read_part_(read_part), node_(node) {}
 
   Status read() && {
     read_kinds();
@@ -30,7 +30,8 @@ class KeywordReader {
   static std::string_view text_in(const Json& text) { return text.get_ref<const std::string&>(); }
 
   void refuse(std::string_view keyword, std::string_view wanted) {
-    if (status_) status_ = fail(Errc::kInvalidArgument, fmt::format("/{}: it must be {}", keyword, wanted));
+    if (status_ && !is_stored_)
+      status_ = fail(Errc::kInvalidArgument, fmt::format("/{}: it must be {}", keyword, wanted));
   }
   const Json* find(const char* keyword) const {
     const auto found = object_.find(keyword);
@@ -38,8 +39,9 @@ class KeywordReader {
   }
   const Json* find(const char* keyword, bool (Json::*is_valid)() const noexcept, std::string_view wanted) {
     const Json* value = find(keyword);
-    if (value != nullptr && !(value->*is_valid)()) refuse(keyword, wanted);
-    return status_ ? value : nullptr;
+    if (value == nullptr || (value->*is_valid)()) return value;
+    refuse(keyword, wanted);
+    return nullptr;
   }
 
   const Node* compile(const Json& json, const std::string& steps) {
@@ -74,7 +76,8 @@ class KeywordReader {
     std::set<std::string_view> names;
     for (const Json& name : list)
       if (name.is_string()) names.insert(text_in(name));
-    if (!list.is_array() || names.size() != list.size()) refuse(keyword, "a list of different strings");
+    if (!list.is_array() || !std::all_of(list.begin(), list.end(), std::mem_fn(&Json::is_string)))
+      refuse(keyword, "a list of strings");
     return names;
   }
 
@@ -88,8 +91,9 @@ class KeywordReader {
       is_valid = is_valid && kinds != 0;
       node_.kinds |= kinds;
     }
-    if (!is_valid)
-      refuse("type", "object, array, string, number, integer, boolean or null, or a list of these");
+    if (is_valid) return;
+    node_.kinds = kAnyKind;
+    refuse("type", "object, array, string, number, integer, boolean or null, or a list of these");
   }
 
   void read_values() {
@@ -117,7 +121,9 @@ class KeywordReader {
     read_bound("maximum", "exclusiveMaximum", true);
     if (const Json* factor = find("multipleOf", &Json::is_number, "a number"))
       node_.factor = number_of(*factor);
-    if (node_.factor && *node_.factor <= 0) refuse("multipleOf", "more than 0");
+    if (!node_.factor || *node_.factor > 0) return;
+    node_.factor.reset();
+    refuse("multipleOf", "more than 0");
   }
 
   void read_count(const char* least, const char* most, Count& count) {
@@ -191,6 +197,7 @@ class KeywordReader {
 
   const Json& object_;
   const Draft draft_;
+  const bool is_stored_;
   const ReadPart& read_part_;
   Node& node_;
   Status status_;
@@ -206,8 +213,8 @@ Draft draft_of(const Json& root) {
   return Draft::k7;
 }
 
-Status read_keywords(const Json& object, Draft draft, const ReadPart& read_part, Node& node) {
-  return KeywordReader(object, draft, read_part, node).read();
+Status read_keywords(const Json& object, Draft draft, bool is_stored, const ReadPart& read_part, Node& node) {
+  return KeywordReader(object, draft, is_stored, read_part, node).read();
 }
 
 }  // namespace tributary::schema::json_schema

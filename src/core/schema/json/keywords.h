@@ -13,7 +13,8 @@ Draft draft_of(const Json& root);
 // Compiles a schema within the object. `steps` lead there, as in "properties/name".
 using ReadPart = std::function<Result<const Node*>(const Json& part, const std::string& steps)>;
 
-// Leaves out ids and references. A message begins with the steps to the fault: "/type: ...".
-Status read_keywords(const Json& object, Draft draft, const ReadPart& read_part, Node& node);
+// Leaves out ids and references. A message begins with the steps to the fault: "/type: ...". With
+// `is_stored`, a keyword with a malformed value is ignored.
+Status read_keywords(const Json& object, Draft draft, bool is_stored, const ReadPart& read_part, Node& node);
 
 }  // namespace tributary::schema::json_schema

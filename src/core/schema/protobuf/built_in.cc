@@ -6,6 +6,7 @@
 #include <google/protobuf/empty.pb.h>
 #include <google/protobuf/field_mask.pb.h>
 #include <google/protobuf/struct.pb.h>
+#include <google/protobuf/text_format.h>
 #include <google/protobuf/timestamp.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
@@ -71,6 +72,48 @@ constexpr BuiltIn kBuiltIn[] = {
     {"confluent/type/variant", "message Variant { bytes metadata = 1; bytes value = 2; }"},
 };
 
+// The standard options that are newer than the library, by the message that has them.
+constexpr std::pair<std::string_view, const char*> kNewerOptions[] = {
+    {"FieldOptions", R"(
+       field { name: "debug_redact" number: 16 label: LABEL_OPTIONAL type: TYPE_BOOL }
+       field { name: "retention" number: 17 label: LABEL_OPTIONAL type_name: "OptionRetention" }
+       field { name: "targets" number: 19 label: LABEL_REPEATED type_name: "OptionTargetType" }
+       enum_type { name: "OptionRetention" value { name: "RETENTION_UNKNOWN" number: 0 }
+         value { name: "RETENTION_RUNTIME" number: 1 } value { name: "RETENTION_SOURCE" number: 2 } }
+       enum_type { name: "OptionTargetType" value { name: "TARGET_TYPE_UNKNOWN" number: 0 }
+         value { name: "TARGET_TYPE_FILE" number: 1 } value { name: "TARGET_TYPE_EXTENSION_RANGE" number: 2 }
+         value { name: "TARGET_TYPE_MESSAGE" number: 3 } value { name: "TARGET_TYPE_FIELD" number: 4 }
+         value { name: "TARGET_TYPE_ONEOF" number: 5 } value { name: "TARGET_TYPE_ENUM" number: 6 }
+         value { name: "TARGET_TYPE_ENUM_ENTRY" number: 7 } value { name: "TARGET_TYPE_SERVICE" number: 8 }
+         value { name: "TARGET_TYPE_METHOD" number: 9 } })"},
+    {"MessageOptions", R"(
+       field { name: "deprecated_legacy_json_field_conflicts" number: 11 label: LABEL_OPTIONAL type: TYPE_BOOL })"},
+    {"EnumOptions", R"(
+       field { name: "deprecated_legacy_json_field_conflicts" number: 6 label: LABEL_OPTIONAL type: TYPE_BOOL })"},
+    {"EnumValueOptions", R"(field { name: "debug_redact" number: 3 label: LABEL_OPTIONAL type: TYPE_BOOL })"},
+    {"ExtensionRangeOptions", R"(
+       field { name: "declaration" number: 2 label: LABEL_REPEATED type_name: "Declaration" }
+       field { name: "verification" number: 3 label: LABEL_OPTIONAL type_name: "VerificationState" }
+       nested_type { name: "Declaration"
+         field { name: "number" number: 1 label: LABEL_OPTIONAL type: TYPE_INT32 }
+         field { name: "full_name" number: 2 label: LABEL_OPTIONAL type: TYPE_STRING }
+         field { name: "type" number: 3 label: LABEL_OPTIONAL type: TYPE_STRING }
+         field { name: "reserved" number: 5 label: LABEL_OPTIONAL type: TYPE_BOOL }
+         field { name: "repeated" number: 6 label: LABEL_OPTIONAL type: TYPE_BOOL } }
+       enum_type { name: "VerificationState" value { name: "DECLARATION" number: 0 }
+         value { name: "UNVERIFIED" number: 1 } })"},
+};
+
+void add_newer_options(pb::FileDescriptorProto& file) {
+  if (pb::FieldOptions::descriptor()->FindFieldByName("debug_redact") != nullptr) return;
+  for (pb::DescriptorProto& message : *file.mutable_message_type()) {
+    for (const auto& [name, text] : kNewerOptions) {
+      const bool is_added = message.name() != name || pb::TextFormat::MergeFromString(text, &message);
+      TRIBUTARY_ASSERT(is_added);
+    }
+  }
+}
+
 std::unique_ptr<pb::DescriptorPool> build_built_in_files() {
   pb::SetLogHandler(nullptr);
   auto pool = std::make_unique<pb::DescriptorPool>();
@@ -82,6 +125,7 @@ std::unique_ptr<pb::DescriptorPool> build_built_in_files() {
         pb::BoolValue::descriptor()}) {
     pb::FileDescriptorProto file;
     message->file()->CopyTo(&file);
+    add_newer_options(file);
     const File* built = pool->BuildFile(file);
     TRIBUTARY_ASSERT(built != nullptr);
   }

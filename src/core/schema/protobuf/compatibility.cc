@@ -29,6 +29,20 @@ Field::Type family_of(Field::Type type) {
   }
 }
 
+// On the wire, a map is a repeated message with the key as field 1 and the value as field 2.
+bool has_entries(const Field& field) {
+  const Message* entry = field.message_type();
+  if (entry == nullptr || !field.is_repeated() || entry->field_count() != 2) return false;
+  const Field *key = entry->FindFieldByNumber(1), *value = entry->FindFieldByNumber(2);
+  return key != nullptr && value != nullptr && !key->is_repeated() && !value->is_repeated();
+}
+
+// An imported message may move to another package.
+std::string_view name_in_package(const Message& message) {
+  const size_t package = message.file()->package().size();
+  return std::string_view(message.full_name()).substr(package == 0 ? 0 : package + 1);
+}
+
 class FileComparison {
  public:
   std::vector<std::string> run(const File& reader, const File& writer) && {
@@ -49,7 +63,7 @@ class FileComparison {
   void match(const Message* reader, const Message& writer) {
     if (reader == nullptr)
       return refuse(writer.full_name(), "the reader lacks this message; a message must stay");
-    if (reader != &writer && seen_.insert(&writer).second) open_.emplace_back(reader, &writer);
+    if (reader != &writer && seen_.emplace(reader, &writer).second) open_.emplace_back(reader, &writer);
   }
 
   void compare(const Message& reader, const Message& writer) {
@@ -89,14 +103,14 @@ class FileComparison {
   }
 
   bool reads_type(const Field& read, const Field& written) {
-    if (family_of(read.type()) != family_of(written.type()) || read.is_map() != written.is_map())
-      return false;
+    if (family_of(read.type()) != family_of(written.type())) return false;
     const Message *reader = read.message_type(), *writer = written.message_type();
     if (reader == nullptr) return true;
-    if (read.is_map())
-      return reads_type(*reader->field(0), *writer->field(0)) &&
-             reads_type(*reader->field(1), *writer->field(1));
-    if (reader->full_name() != writer->full_name()) return false;
+    if (read.is_map() || written.is_map())
+      return has_entries(read) && has_entries(written) &&
+             reads_type(*reader->FindFieldByNumber(1), *writer->FindFieldByNumber(1)) &&
+             reads_type(*reader->FindFieldByNumber(2), *writer->FindFieldByNumber(2));
+    if (name_in_package(*reader) != name_in_package(*writer)) return false;
     match(reader, *writer);  // it may come from another version of an imported file
     return true;
   }
@@ -128,7 +142,7 @@ class FileComparison {
   }
 
   std::deque<std::pair<const Message*, const Message*>> open_;
-  std::set<const Message*> seen_;  // of the writer
+  std::set<std::pair<const Message*, const Message*>> seen_;
   std::vector<std::string> reasons_;
 };
 

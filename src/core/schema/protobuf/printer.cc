@@ -16,15 +16,6 @@ std::vector<const Part*> parts_of(const Owner& owner, const Part* (Owner::*part)
 
 std::string in_quotes(const std::string& text) { return '"' + pb::CEscape(text) + '"'; }
 
-std::string default_json_name(std::string_view name) {
-  std::string json;
-  for (size_t i = 0; i < name.size(); ++i) {
-    if (name[i] == '_') continue;
-    json += i > 0 && name[i - 1] == '_' ? static_cast<char>(std::toupper(name[i])) : name[i];
-  }
-  return json;
-}
-
 std::string default_text(const Field& field) {
   pb::FieldDescriptorProto declared;
   field.CopyTo(&declared);
@@ -39,7 +30,8 @@ std::string range_text(int first, int last, int highest) {
 
 class FilePrinter {
  public:
-  FilePrinter(const File& file, bool sorted) : file_(file), sorted_(sorted), scope_(file.package()) {
+  FilePrinter(const File& file, bool sorted, bool declares_entries)
+      : file_(file), sorted_(sorted), declares_entries_(declares_entries), scope_(file.package()) {
     values_.SetSingleLineMode(true);
     values_.SetHideUnknownFields(true);
     values_.SetUseShortRepeatedPrimitives(true);
@@ -146,9 +138,9 @@ class FilePrinter {
     return options.empty() ? "" : fmt::format(" [{}]", fmt::join(options, ", "));
   }
 
-  static void find_implied(Nested& nested, const std::vector<const Field*>& fields) {
+  void find_implied(Nested& nested, const std::vector<const Field*>& fields) const {
     for (const Field* field : fields) {
-      if (!field->is_map() && field->type() != Field::TYPE_GROUP) continue;
+      if ((!field->is_map() || declares_entries_) && field->type() != Field::TYPE_GROUP) continue;
       const auto index = static_cast<size_t>(field->message_type()->index());
       if (index < nested.all.size() && nested.all[index] == field->message_type())
         nested.implied.emplace(field->message_type(), field);
@@ -180,10 +172,12 @@ class FilePrinter {
     if (field.json_name() != default_json_name(field.name()))
       options.insert(options.begin(), "json_name = " + in_quotes(field.json_name()));
     if (field.has_default_value()) options.insert(options.begin(), "default = " + default_text(field));
-    const std::string_view label = label_of(field);
+    const bool has_entry = field.is_map() && declares_entries_;
+    const std::string_view label = has_entry ? "repeated" : label_of(field);
+    const std::string type = has_entry ? '.' + field.message_type()->full_name() : type_text(field);
     const bool is_group = field.type() == Field::TYPE_GROUP;
     const std::string head = fmt::format(
-        "{}{}{} {} = {}{}", label, label.empty() ? "" : " ", is_group ? "group" : type_text(field),
+        "{}{}{} {} = {}{}", label, label.empty() ? "" : " ", is_group ? "group" : type,
         is_group ? field.message_type()->name() : field.name(), field.number(), in_brackets(options));
     const bool is_implying = implies(&field, nested);
     if (is_implying) ++nested.taken;
@@ -286,7 +280,7 @@ class FilePrinter {
   }
 
   const File& file_;
-  const bool sorted_;
+  const bool sorted_, declares_entries_;
   std::string scope_;  // the package or message in which names are looked up
   pb::DynamicMessageFactory factory_;
   pb::TextFormat::Printer values_;
@@ -296,7 +290,18 @@ class FilePrinter {
 
 }  // namespace
 
-std::string print_file(const File& file, bool sorted) { return FilePrinter(file, sorted).print(); }
+std::string print_file(const File& file, bool sorted, bool declares_entries) {
+  return FilePrinter(file, sorted, declares_entries).print();
+}
+
+std::string default_json_name(std::string_view name) {
+  std::string json;
+  for (size_t i = 0; i < name.size(); ++i) {
+    if (name[i] == '_') continue;
+    json += i > 0 && name[i - 1] == '_' ? static_cast<char>(std::toupper(name[i])) : name[i];
+  }
+  return json;
+}
 
 std::string type_text(const Field& field) {
   const auto plain = [](const Field& of) -> std::string {

@@ -2,6 +2,7 @@
 
 #include "protobuf/built_in.h"
 #include "protobuf/compatibility.h"
+#include "protobuf/message_indexes.h"
 #include "protobuf/printer.h"
 #include "protobuf/records.h"
 #include "protobuf/source.h"
@@ -20,7 +21,18 @@ struct Compiled {
   std::unique_ptr<pb::DescriptorPool> pool;
   const File* file = nullptr;
   std::string text = {};
+  Entries entries = Entries::kCounted;
+  bool is_printable = true;  // otherwise `text` is the original, because the file lacks some of it
 };
+
+// Earlier versions printed map<…> and counted the entries, so this tells the two apart.
+constexpr std::string_view kUncountedNote = "// Message indexes do not count the entries of maps.\n";
+
+std::string print_with(const File& file, Entries entries, bool sorted) {
+  const bool matters = do_entries_matter(file);
+  const std::string text = print_file(file, sorted, matters && entries == Entries::kCounted);
+  return matters && entries == Entries::kUncounted ? text + '\n' + std::string(kUncountedNote) : text;
+}
 
 class ProtobufSchema final : public Schema {
  public:
@@ -34,15 +46,17 @@ class ProtobufSchema final : public Schema {
   Type type() const override { return Type::kProtobuf; }
 
   std::string print(Form form) const override {
-    if (form == Form::kNormalized) return print_file(*compiled_.file, true);
-    if (form != Form::kSerialized) return compiled_.text;
-    pb::FileDescriptorProto descriptor;
-    compiled_.file->CopyTo(&descriptor);
-    return to_base64(descriptor.SerializeAsString());
-  }
-
-  Result<std::vector<std::string>> why_cannot_read(const Schema& writer) const override {
-    return compare_files(*compiled_.file, *of(writer).file);
+    const File& file = *compiled_.file;
+    if (form == Form::kSerialized) {
+      pb::FileDescriptorProto descriptor;
+      file.CopyTo(&descriptor);
+      if (compiled_.entries == Entries::kUncounted) move_entries_to_end(*descriptor.mutable_message_type());
+      return to_base64(descriptor.SerializeAsString());
+    }
+    if (!compiled_.is_printable) return compiled_.text;
+    if (form == Form::kEntriesCounted) return print_file(file, false, false);
+    if (form == Form::kEntriesUncounted) return print_with(file, Entries::kUncounted, false);
+    return form == Form::kNormalized ? print_with(file, compiled_.entries, true) : compiled_.text;
   }
 
   Status to_json(ByteView data, std::string& out) const override {
@@ -55,9 +69,7 @@ class ProtobufSchema final : public Schema {
 
   Status from_json(std::string_view json, std::string_view name, std::vector<uint8_t>& data) const override {
     TRIBUTARY_ASSIGN(const Message* message, message_named(std::string(trim(name, "."))));
-    std::vector<int32_t> indexes;
-    for (const Message* part = message; part != nullptr; part = part->containing_type())
-      indexes.insert(indexes.begin(), part->index());
+    std::vector<int32_t> indexes = indexes_of(*message, compiled_.entries);
     if (indexes == std::vector{0}) indexes.clear();
     std::string bytes;
     put_varint(zigzag64(std::ssize(indexes)), bytes);
@@ -67,9 +79,10 @@ class ProtobufSchema final : public Schema {
     return {};
   }
 
-  Result<std::string> columns(ByteView data) const override {
+  Result<std::unique_ptr<Columns>> columns(ByteView data, ColumnStyle style) const override {
     TRIBUTARY_ASSIGN(const Message* message, take_message(data));
-    return columns_of(*message);
+    return columns_of(*compiled_.pool, *message, style,
+                      [this](ByteView& rest) { return take_message(rest).has_value(); });
   }
 
   std::string_view message_of(ByteView data) const override {
@@ -78,11 +91,19 @@ class ProtobufSchema final : public Schema {
   }
 
  private:
+  Result<std::vector<std::string>> compare(const Schema& writer, Policy) const override {
+    return compare_files(*compiled_.file, *of(writer).file);
+  }
+
   // KafkaJS writes no indexes, and means the first message. Its data begins with a tag, which as a count
   // would be at least 4.
   Result<const Message*> take_message(ByteView& data) const {
     constexpr uint8_t kLowestTag = 8;
     const ByteView whole = data;
+    if (!whole.empty() && whole.front() == 0 && compiled_.file->message_type_count() > 0) {
+      data = data.subspan(1);
+      return compiled_.file->message_type(0);
+    }
     auto message = take_indexed_message(data);
     if (message || whole.empty() || whole.front() < kLowestTag || compiled_.file->message_type_count() == 0)
       return message;
@@ -94,15 +115,9 @@ class ProtobufSchema final : public Schema {
     std::vector<int32_t> indexes;
     if (!take_indexes(data, indexes))
       return fail(Errc::kCorruption, "the data does not begin with the indexes of a message");
-    const File& file = *compiled_.file;
-    const Message* message = nullptr;
-    for (const int32_t index : indexes) {
-      if (index >= (message != nullptr ? message->nested_type_count() : file.message_type_count()))
-        return fail(Errc::kCorruption,
-                    fmt::format("the schema has no message with the indexes {}", join(indexes, ", ")));
-      message = message != nullptr ? message->nested_type(index) : file.message_type(index);
-    }
-    return message;
+    if (const Message* message = message_at(*compiled_.file, indexes, compiled_.entries)) return message;
+    return fail(Errc::kCorruption,
+                fmt::format("the schema has no message with the indexes {}", join(indexes, ", ")));
   }
 
   Result<const Message*> message_named(const std::string& name) const {
@@ -111,7 +126,7 @@ class ProtobufSchema final : public Schema {
     if (name.empty()) return file.message_type(0);
     for (const std::string& full : {file.package() + '.' + name, name}) {
       const Message* message = compiled_.pool->FindMessageTypeByName(full);
-      if (message != nullptr && message->file() == &file) return message;
+      if (message != nullptr && message->file() == &file && !message->options().map_entry()) return message;
     }
     return invalid(fmt::format("the schema has no message '{}'; its first one is {}", printable(name),
                                file.message_type(0)->full_name()));
@@ -123,7 +138,8 @@ class ProtobufSchema final : public Schema {
 // Builds a file behind all that it imports. A path stands for one file: that of the nearest reference.
 class Linker {
  public:
-  Linker(const std::vector<Import>& imports, pb::DescriptorPool& pool) : pool_(pool) {
+  Linker(const std::vector<Import>& imports, pb::DescriptorPool& pool, const Changes& changes)
+      : pool_(pool), changes_(changes) {
     std::set<const Schema*> seen;
     for (std::deque<const std::vector<Import>*> open = {&imports}; !open.empty(); open.pop_front()) {
       for (const Import& import : *open.front()) {
@@ -142,6 +158,7 @@ class Linker {
     for (const std::string& imported : source.imported_paths()) TRIBUTARY_TRY(provide(imported));
     open_.pop_back();
     TRIBUTARY_TRY(check_options(source.option_cost()));
+    source.change(changes_);
     auto file = source.build(path, pool_);
     if (!file && !open_.empty())
       return invalid(fmt::format("in '{}': {}", printable(path), file.error().message));
@@ -167,6 +184,11 @@ class Linker {
     if (built_in_files().FindFileByName(path) != nullptr &&
         (reference == references_.end() || path.starts_with("google/protobuf/")))
       return {};
+    Source source;
+    if (reference == references_.end() && changes_.drops_options) {  // it may be needed only for these
+      TRIBUTARY_TRY(link(path, source));
+      return {};
+    }
     if (reference == references_.end())
       return invalid(fmt::format("the schema imports '{}', but no reference has this name",
                                  printable(path.substr(0, 200))));
@@ -174,13 +196,13 @@ class Linker {
     if (imported_bytes_ > kLongestImports)
       return fail(Errc::kTooLarge,
                   fmt::format("the imported files have more than {} bytes", kLongestImports));
-    Source source;
     TRIBUTARY_TRY(source.copy(*reference->second->file));
     TRIBUTARY_TRY(link(path, source));
     return {};
   }
 
   pb::DescriptorPool& pool_;
+  const Changes changes_;
   std::map<std::string, const Compiled*> references_;
   std::vector<std::string> open_;
   std::set<std::string> linked_;
@@ -188,35 +210,56 @@ class Linker {
   bool has_extensions_ = false;
 };
 
-Result<Compiled> compile(std::string_view text, const std::vector<Import>& imports) try {
+// Without `checks`, the library validates neither options nor the rules of proto3, and leaves a type that it
+// cannot find for later. So a changed copy must have passed the checks first.
+Result<Compiled> build(std::string_view text, const std::vector<Import>& imports, const Changes& changes,
+                       bool checks) try {
   Compiled compiled{std::make_unique<pb::DescriptorPool>(&built_in_files())};
+  if (!checks) compiled.pool->InternalSetLazilyBuildDependencies();
   Source source;
   TRIBUTARY_TRY(source.read(text));
-  TRIBUTARY_ASSIGN(compiled.file, Linker(imports, *compiled.pool).link(kOwnPath, source));
-  compiled.text = print_file(*compiled.file, false);
-  if (compiled.text.size() > kLongestSchema)
-    return fail(
-        Errc::kTooLarge,
-        fmt::format("with full names the schema has {} bytes, and the limit is {}; split it with references",
-                    compiled.text.size(), kLongestSchema));
+  TRIBUTARY_ASSIGN(compiled.file, Linker(imports, *compiled.pool, changes).link(kOwnPath, source));
+  compiled.is_printable = !changes.drops_options;
+  if (do_entries_matter(*compiled.file) && !source.declares_entries() &&
+      text != print_file(*compiled.file, false, false))
+    compiled.entries = Entries::kUncounted;
+  compiled.text =
+      compiled.is_printable ? print_with(*compiled.file, compiled.entries, false) : std::string(text);
   return compiled;
 } catch (const pb::FatalException& failed_check) {
   return invalid("Protobuf's library refuses the schema: " + printable(failed_check.message()));
 }
 
-}  // namespace
+Result<Compiled> compile(std::string_view text, const std::vector<Import>& imports) {
+  auto compiled = build(text, imports, {}, true);
+  if (!compiled && compiled.error().code == Errc::kInvalidArgument &&
+      build(text, imports, {.renames = true}, true))
+    compiled = build(text, imports, {}, false);
+  if (!compiled || compiled->text.size() <= kLongestSchema) return compiled;
+  return fail(
+      Errc::kTooLarge,
+      fmt::format("with full names the schema has {} bytes, and the limit is {}; split it with references",
+                  compiled->text.size(), kLongestSchema));
+}
 
 // The registry stores the printed text, so a schema is what that text says. A descriptor can say more.
-Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports) {
+Result<Compiled> compile_printed(std::string_view text, const std::vector<Import>& imports) {
   TRIBUTARY_ASSIGN(Compiled compiled, compile(text, imports));
-  if (compiled.text != text) {
-    auto printed = compile(compiled.text, imports);
-    if (!printed)
-      return fail(printed.error().code,
-                  "the schema cannot be written as a .proto file: " + printed.error().message);
-    compiled = std::move(*printed);
-  }
-  return std::make_shared<const ProtobufSchema>(std::move(compiled), std::move(imports));
+  if (compiled.text == text) return compiled;
+  auto printed = compile(compiled.text, imports);
+  if (printed) return printed;
+  return fail(printed.error().code,
+              "the schema cannot be written as a .proto file: " + printed.error().message);
+}
+
+}  // namespace
+
+Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports, bool is_stored) {
+  auto compiled = compile_printed(text, imports);
+  if (!compiled && is_stored && build(text, imports, {.as_proto2 = true, .drops_options = true}, true))
+    compiled = build(text, imports, {.drops_options = true}, false);
+  if (!compiled) return tl::unexpected(std::move(compiled).error());
+  return std::make_shared<const ProtobufSchema>(std::move(*compiled), std::move(imports));
 }
 
 }  // namespace tributary::schema::protobuf

@@ -5,7 +5,7 @@
 
 namespace tributary::schema::protobuf {
 
-// `text` is a .proto file, or a FileDescriptorProto in base64.
-Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports);
+// `text` is a .proto file, or a FileDescriptorProto in base64. For `is_stored`, see parse_stored().
+Result<SchemaPtr> parse(std::string_view text, std::vector<Import> imports, bool is_stored);
 
 }  // namespace tributary::schema::protobuf

@@ -3,6 +3,7 @@
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
+#include "protobuf/printer.h"
 #include "tributary/base/text.h"
 
 namespace tributary::schema::protobuf {
@@ -120,6 +121,56 @@ class CostCheck {
   size_t range_checks_ = 0;
 };
 
+bool is_option(const pb::UninterpretedOption& option, std::string_view name) {
+  return option.name_size() == 1 && !option.name(0).is_extension() && option.name(0).name_part() == name;
+}
+
+bool has_declared_entry(const pb::RepeatedPtrField<pb::DescriptorProto>& messages) {
+  return std::any_of(messages.begin(), messages.end(), [](const pb::DescriptorProto& message) {
+    const auto& options = message.options().uninterpreted_option();
+    return std::any_of(options.begin(), options.end(),
+                       [](const auto& one) { return is_option(one, "map_entry"); }) ||
+           has_declared_entry(message.nested_type());
+  });
+}
+
+// Newer compilers refuse only fields with the same name in JSON. Those keep their names, and so the refusal.
+void rename_similar_fields(pb::DescriptorProto& message) {
+  std::set<std::string> folded_names, json_names;
+  for (pb::FieldDescriptorProto& field : *message.mutable_field()) {
+    std::string folded = to_lower(field.name());
+    std::erase(folded, '_');
+    const bool is_distinct = json_names.insert(default_json_name(field.name())).second;
+    if (!folded_names.insert(folded).second && is_distinct)
+      field.set_name(fmt::format("{}_renamed_{}", field.name(), field.number()));
+  }
+}
+
+void change_part(pb::Message& part, const Changes& changes) {
+  if (auto* message = pb::DynamicCastToGenerated<pb::DescriptorProto>(&part); message && changes.renames)
+    rename_similar_fields(*message);
+  if (auto* field = pb::DynamicCastToGenerated<pb::FieldDescriptorProto>(&part); field && changes.as_proto2)
+    field->clear_proto3_optional();
+  const pb::Reflection& reflection = *part.GetReflection();
+  std::vector<const Field*> fields;
+  reflection.ListFields(part, &fields);
+  for (const Field* field : fields) {
+    if (field->message_type() == nullptr) continue;
+    if (!field->is_repeated()) change_part(*reflection.MutableMessage(&part, field), changes);
+    for (int i = field->is_repeated() ? reflection.FieldSize(part, field) : 0; i-- > 0;) {
+      pb::Message& item = *reflection.MutableRepeatedMessage(&part, field, i);
+      const auto* option = pb::DynamicCastToGenerated<pb::UninterpretedOption>(&item);
+      if (option == nullptr) {
+        change_part(item, changes);
+      } else if (changes.drops_options && !is_option(*option, "packed") && !is_option(*option, "map_entry") &&
+                 !is_option(*option, "allow_alias")) {
+        reflection.SwapElements(&part, field, i, reflection.FieldSize(part, field) - 1);
+        reflection.RemoveLast(&part, field);
+      }
+    }
+  }
+}
+
 }  // namespace
 
 // Every statement of a .proto file has a character that base64 lacks.
@@ -127,6 +178,7 @@ Status Source::read(std::string_view text) {
   if (trim(text).empty()) return invalid("the schema is empty");
   const std::optional<std::string> bytes = from_base64(trim(text));
   TRIBUTARY_TRY(bytes ? read_descriptor(*bytes) : read_text(text));
+  declares_entries_ = bytes.has_value() || has_declared_entry(file_.message_type());
   file_.clear_name();
   file_.clear_source_code_info();
   return CostCheck(!bytes, option_cost_).check(file_, 0);
@@ -135,6 +187,11 @@ Status Source::read(std::string_view text) {
 Status Source::copy(const File& file) {
   file.CopyTo(&file_);
   return CostCheck(false, option_cost_).check(file_, 0);
+}
+
+void Source::change(const Changes& changes) {
+  if (changes.as_proto2) file_.clear_syntax();
+  if (changes.renames || changes.as_proto2 || changes.drops_options) change_part(file_, changes);
 }
 
 Status Source::read_text(std::string_view text) {

@@ -14,6 +14,13 @@ struct OptionCost {
   bool has_extensions = false;  // else options have only the small built-in types
 };
 
+// How a file is changed before it is built, so that the library does not refuse what others accept.
+struct Changes {
+  bool renames = false;        // a field that differs from another only in case and underscores
+  bool as_proto2 = false;      // which has fewer rules
+  bool drops_options = false;  // those that do not decide how data is read
+};
+
 class Source {
  public:
   // Reads a .proto file, or a FileDescriptorProto in base64.
@@ -22,6 +29,9 @@ class Source {
 
   const pb::RepeatedPtrField<std::string>& imported_paths() const { return file_.dependency(); }
   const OptionCost& option_cost() const { return option_cost_; }
+  // True for a descriptor, and for a text that declares the entry type of a map.
+  bool declares_entries() const { return declares_entries_; }
+  void change(const Changes& changes);
   // The pool must have the imported files.
   Result<const File*> build(const std::string& path, pb::DescriptorPool& pool);
 
@@ -32,6 +42,7 @@ class Source {
   pb::FileDescriptorProto file_;
   pb::compiler::SourceLocationTable places_;
   OptionCost option_cost_;
+  bool declares_entries_ = false;
 };
 
 }  // namespace tributary::schema::protobuf

@@ -89,4 +89,18 @@ Answer<Json> delete_version(Exchange& exchange) {
   return Json(version->number);
 }
 
+// A context exists as long as it has subjects, so there is nothing to delete.
+Answer<Json> delete_context(Exchange& exchange) {
+  constexpr int kContextNotEmpty = 42211, kNoContent = 204;
+  const std::string scope = exchange.here("");
+  if (exchange.context.empty()) return refuse(405, "HTTP 405 Method Not Allowed");
+  REST_TRY(exchange.need(Right::kDelete, scope));
+  const auto is_inside = [&](const Store::Subject& one) { return context_of(one.name) == exchange.context; };
+  if (std::ranges::any_of(exchange.store.subjects(scope), is_inside))
+    return refuse(kContextNotEmpty, "The context '{}' is not empty; delete its subjects permanently first",
+                  exchange.context);
+  exchange.outcome.reply.status = kNoContent;
+  return Json("");
+}
+
 }  // namespace tributary::schema::rest

@@ -2,13 +2,14 @@
 
 #include <set>
 
+#include "rest/configs.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/schema/adoption.h"
 
 namespace tributary::schema::rest {
 namespace {
 
-constexpr std::string_view kGlobalScope = ":.__GLOBAL:";
 constexpr int kDeepestBody = 50;
 
 // The JSON library copies and prints by recursion.
@@ -25,11 +26,6 @@ bool is_too_deep(std::string_view json) {
     }
   }
   return depth > kDeepestBody;
-}
-
-// In their order of precedence.
-std::array<std::string, 3> scopes_of(const std::string& scope) {
-  return {scope, qualified(context_of(scope), ""), std::string(kGlobalScope)};
 }
 
 std::string name_of_scope(const std::string& scope) {
@@ -58,6 +54,12 @@ Answer<void> need_references(const Exchange& exchange, const Version& version) {
 tl::unexpected<Refusal> invalid_schema(const Error& error) {
   return refuse(error.code == Errc::kTooLarge ? kTooLarge : kInvalidSchema, "Invalid schema: {}",
                 error.message);
+}
+
+tl::unexpected<Refusal> invalid_level() {
+  return refuse(kInvalidLevel,
+                "Invalid compatibility level: set 'compatibility' to NONE, BACKWARD, FORWARD, FULL, "
+                "BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE or FULL_TRANSITIVE");
 }
 
 const Json* member_of(const Json& object, const char* name) {
@@ -129,19 +131,61 @@ Answer<std::string> Exchange::subject(Right right) const {
   return subject;
 }
 
-std::vector<VersionPtr> Exchange::all_versions(const std::string& subject) const {
-  std::vector<VersionPtr> own = store.versions(subject);
-  const std::string_view topic = topic_of(subject);
-  for (const Origin& origin : topic.empty() ? std::vector<Origin>() : site.origins_of(topic)) {
-    if (origin.topic.empty()) continue;
-    std::vector<VersionPtr> all =
-        store.versions(linked_subject(origin.link, origin.topic + subject.substr(topic.size())));
-    if (!own.empty())
-      std::erase_if(all, [&](const VersionPtr& one) { return one->number >= own.front()->number; });
-    all.insert(all.end(), own.begin(), own.end());
-    return all;
+std::vector<std::string> Exchange::stand_ins(const std::string& subject) const {
+  if (!split_subject(subject).context.empty()) return {};
+  std::vector<std::string> found = sources_of(store, subject, site.origins_of);
+  for (const std::string& other : store.contexts()) {
+    std::string namesake = qualified(other, subject);
+    if (!store.versions(namesake).empty() && std::ranges::count(found, namesake) == 0 &&
+        rights.has(Right::kRead, namesake))
+      found.push_back(std::move(namesake));
   }
-  return own;
+  return found;
+}
+
+// A promoted topic also has this cluster among its origins.
+std::optional<Exchange::Source> Exchange::source_of(const std::string& subject) const {
+  const std::string_view topic = topic_of(subject);
+  const std::vector<Origin> origins = topic.empty() ? std::vector<Origin>() : site.origins_of(topic);
+  for (const Origin& origin : origins) {
+    if (origin.topic.empty()) continue;
+    const bool is_promoted = origins.back().link.empty();
+    if (is_promoted &&
+        !store.adoption(Promotion{origin.link, origin.topic, std::string(topic)}.name()).empty())
+      break;
+    std::string linked = linked_subject(origin.link, origin.topic + subject.substr(topic.size()));
+    if (!store.versions(linked).empty()) return Source{origin.link, std::move(linked)};
+  }
+  return std::nullopt;
+}
+
+// The source's versions get the numbers that an adoption would give them now.
+std::vector<VersionPtr> Exchange::all_versions(const std::string& subject) const {
+  std::vector<VersionPtr> all = store.versions(subject);
+  const std::optional<Source> source = source_of(subject);
+  if (!source) return all;
+  std::map<int32_t, VersionPtr> by_number;
+  std::set<int32_t> own_ids;
+  for (const VersionPtr& own : all) {
+    by_number[own->number] = own;
+    own_ids.insert(own->id);
+  }
+  for (const VersionPtr& theirs : store.versions(source->subject)) {
+    if (own_ids.contains(theirs->id) || by_number.try_emplace(theirs->number, theirs).second) continue;
+    const int32_t highest = by_number.rbegin()->first;
+    if (highest == INT32_MAX) continue;
+    const auto moved = std::make_shared<Version>(*theirs);
+    moved->number = highest + 1;
+    by_number[moved->number] = moved;
+  }
+  all.clear();
+  for (auto& [number, version] : by_number) all.push_back(std::move(version));
+  return all;
+}
+
+Config Exchange::config_of(const std::string& subject) const {
+  const std::optional<Source> source = store.config(subject) ? std::nullopt : source_of(subject);
+  return source ? config_in_force(store, source->subject, source->link) : config_in_force(store, subject);
 }
 
 Answer<std::vector<VersionPtr>> Exchange::versions(const std::string& subject, bool with_deleted) const {
@@ -162,19 +206,6 @@ Answer<VersionPtr> Exchange::version(const std::string& subject, std::string_vie
   if (const auto inherited = std::ranges::find(all, wanted, &Version::number); inherited != all.end())
     return *inherited;
   return refuse(kNoVersion, "Version {} not found.", wanted);
-}
-
-Config Exchange::config_of(const std::string& scope) const {
-  Config config;
-  for (const std::string& wider : scopes_of(scope)) {
-    const Config own = store.config(wider).value_or(Config());
-    if (!config.level) config.level = own.level;
-    if (!config.normalize) config.normalize = own.normalize;
-    if (!config.group) config.group = own.group;
-    if (wider == scope) config.alias = own.alias;
-  }
-  if (!config.level) config.level = Level::kBackward;
-  return config;
 }
 
 Mode Exchange::mode_of(const std::string& scope) const {
@@ -199,7 +230,11 @@ Answer<void> Exchange::check_writable(const std::string& scope) const {
 // Clients ask for the references by the names that they get here.
 Answer<Json> Exchange::show_schema(const Version& version) const {
   Definition shown = *version.definition;
-  for (Reference& reference : shown.references) reference.subject = version.subject_of(reference);
+  for (Reference& reference : shown.references) {
+    reference.subject = version.subject_of(reference);
+    if (context_of(version.subject) != kDefaultContext && split_subject(reference.subject).context.empty())
+      reference.subject.insert(0, ":.:");
+  }
   const bool is_serialized = option("format") == "serialized" && shown.type == Type::kProtobuf;
   if (is_serialized || (option("format") == "resolved" && shown.type == Type::kAvro)) {
     const auto schema = cache.parsed(store, version);

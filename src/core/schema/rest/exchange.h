@@ -12,9 +12,10 @@ using Json = nlohmann::ordered_json;
 
 inline constexpr int kNoSubject = 40401, kNoVersion = 40402, kNoSchema = 40403, kSubjectIsDeleted = 40404,
                      kSubjectIsLive = 40405, kVersionIsDeleted = 40406, kVersionIsLive = 40407,
-                     kNoConfig = 40408, kNoMode = 40409, kIncompatible = 409, kInvalidSchema = 42201,
-                     kInvalidVersion = 42202, kInvalidLevel = 42203, kInvalidMode = 42204,
-                     kIsReferenced = 42206, kOtherId = 42207, kInvalidSubject = 42208;
+                     kNoConfig = 40408, kNoMode = 40409, kInvalidSchema = 42201, kInvalidVersion = 42202,
+                     kInvalidLevel = 42203, kInvalidMode = 42204, kIsReferenced = 42206, kOtherId = 42207,
+                     kInvalidSubject = 42208;
+inline constexpr size_t kLongestSetting = 1000;  // bytes of a subject or an alias in a config
 
 struct Refusal {
   int code;
@@ -28,6 +29,7 @@ tl::unexpected<Refusal> refuse(int code, fmt::format_string<Values...> text, Val
   return tl::unexpected(Refusal{code, fmt::format(text, std::forward<Values>(values)...)});
 }
 tl::unexpected<Refusal> invalid_schema(const Error& error);
+tl::unexpected<Refusal> invalid_level();
 
 // Like TRIBUTARY_TRY and TRIBUTARY_ASSIGN, for an Answer.
 #define REST_TRY(expression)                                                                         \
@@ -60,7 +62,17 @@ struct Exchange {
   Answer<void> need(Right right, std::string_view subject) const;
   // Checks the right to the subject in the path, and returns it or that of which it is an alias.
   Answer<std::string> subject(Right right) const;
-  // The subject of a mirror begins with the versions of its source, up to its first own one.
+  // Returns the subjects of other contexts in which to look for what `subject` lacks: first its sources, then
+  // those with its name that the caller may read.
+  std::vector<std::string> stand_ins(const std::string& subject) const;
+  // The subject of a mirror has a source, until the mirror is promoted and the subject is adopted.
+  struct Source {
+    std::string link, subject;
+  };
+  std::optional<Source> source_of(const std::string& subject) const;
+  // Without a config of its own, a subject has that of its source.
+  Config config_of(const std::string& subject) const;
+  // With those of its source.
   std::vector<VersionPtr> all_versions(const std::string& subject) const;
   // Fails if there are none. The oldest comes first.
   Answer<std::vector<VersionPtr>> versions(const std::string& subject, bool with_deleted) const;
@@ -68,7 +80,6 @@ struct Exchange {
   Answer<VersionPtr> version(const std::string& subject, std::string_view number, bool with_deleted) const;
 
   // What is in force for a subject or a context.
-  Config config_of(const std::string& scope) const;
   Mode mode_of(const std::string& scope) const;
   Answer<void> check_writable(const std::string& scope) const;
 
@@ -89,11 +100,12 @@ Answer<std::optional<std::string>> text_member_of(const Json& object, const char
 using Route = Answer<Json>(Exchange&);
 // read_routes.cc
 Route list_subjects, list_versions, get_version, get_version_text, list_referrers, find_by_metadata,
-    get_by_name, get_text_by_name, list_subjects_of_id, list_versions_of_id, list_schemas, list_contexts;
+    get_by_name, get_text_by_name, list_subjects_of_id, list_versions_of_id, list_ids_of_guid, list_schemas,
+    list_contexts;
 // register_routes.cc
 Route register_version, look_up, test_compatibility;
 // delete_routes.cc
-Route delete_subject, delete_version;
+Route delete_subject, delete_version, delete_context;
 // setting_routes.cc
 Route get_config, put_config, delete_config, get_mode, put_mode, delete_mode;
 

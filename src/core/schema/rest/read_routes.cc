@@ -11,14 +11,18 @@ constexpr std::string_view kAnyContext = ":*:";
 
 Answer<VersionPtr> named_version(const Exchange& exchange) {
   REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
-  return exchange.version(subject, exchange.names[1], exchange.flag("deleted"));
+  auto own = exchange.version(subject, exchange.names[1], exchange.flag("deleted"));
+  if (own || own.error().code == kInvalidVersion) return own;
+  for (const std::string& other : exchange.stand_ins(subject))
+    if (auto found = exchange.version(other, exchange.names[1], exchange.flag("deleted"))) return found;
+  return own;
 }
 
 std::vector<VersionPtr> uses_of(const Exchange& exchange, const Version& version) {
   return exchange.store.in_context(version.id, context_of(version.subject), kMostUsesOfId);
 }
 
-// The right to one of its subjects is enough.
+// The right to one of its subjects is enough. Returns a version of such a subject.
 Answer<VersionPtr> named_schema(const Exchange& exchange) {
   std::optional<SchemaName> name = parse_number<int32_t>(exchange.names.front());
   if (!name) name = parse_guid(exchange.names.front());
@@ -32,9 +36,10 @@ Answer<VersionPtr> named_schema(const Exchange& exchange) {
     return exchange.rights.has(Right::kRead, use->subject);
   };
   if (is_readable(choice->version) ||
-      (choice->is_of_subject && exchange.rights.has(Right::kRead, exchange.here(subject))) ||
-      std::ranges::any_of(uses_of(exchange, *choice->version), is_readable))
+      (choice->is_of_subject && exchange.rights.has(Right::kRead, exchange.here(subject))))
     return choice->version;
+  const std::vector<VersionPtr> uses = uses_of(exchange, *choice->version);
+  if (const auto readable = std::ranges::find_if(uses, is_readable); readable != uses.end()) return *readable;
   return refuse(kDenied, "{}", exchange.rights.deny(Right::kRead, choice->version->subject));
 }
 
@@ -63,7 +68,8 @@ std::vector<Store::Subject> subjects_with_prefix(const Exchange& exchange, Right
 }
 
 bool is_listed(const Exchange& exchange, bool is_live) {
-  return exchange.flag("deletedOnly") ? !is_live : is_live || exchange.flag("deleted");
+  if (exchange.flag("deletedOnly")) return !is_live;
+  return is_live || exchange.flag("deleted") || exchange.flag("deletedAsNegative");
 }
 
 }  // namespace
@@ -81,15 +87,19 @@ Answer<Json> list_contexts(Exchange& exchange) {
   for (const Store::Subject& subject : exchange.store.subjects(":.")) {
     if (exchange.rights.has(Right::kList, subject.name)) contexts.emplace(context_of(subject.name));
   }
+  std::erase_if(contexts,
+                [&](const std::string& one) { return !one.starts_with(exchange.option("contextPrefix")); });
   return exchange.paged(contexts);
 }
 
 Answer<Json> list_versions(Exchange& exchange) {
   REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
   REST_ASSIGN(const auto versions, exchange.versions(subject, is_listed(exchange, false)));
+  const bool marks_deleted = exchange.flag("deletedAsNegative");
   Json numbers = Json::array();
   for (const VersionPtr& version : versions) {
-    if (is_listed(exchange, !version->is_deleted)) numbers.push_back(version->number);
+    if (is_listed(exchange, !version->is_deleted))
+      numbers.push_back(version->is_deleted && marks_deleted ? -version->number : version->number);
   }
   return exchange.paged(numbers);
 }
@@ -129,7 +139,7 @@ Answer<Json> list_referrers(Exchange& exchange) {
   REST_ASSIGN(const VersionPtr version, named_version(exchange));
   std::set<int32_t> ids;
   for (const VersionPtr& referrer : exchange.store.referrers(*version)) {
-    if (!referrer->is_deleted) ids.insert(referrer->id);
+    if (!referrer->is_deleted || exchange.flag("deleted")) ids.insert(referrer->id);
   }
   return exchange.paged(ids);
 }
@@ -152,6 +162,8 @@ Answer<Json> find_by_metadata(Exchange& exchange) {
 Answer<Json> get_by_name(Exchange& exchange) {
   REST_ASSIGN(const VersionPtr version, named_schema(exchange));
   REST_ASSIGN(Json json, exchange.show_schema(*version));
+  if (!parse_guid(exchange.names.front()))
+    json.update({{"subject", version->subject}, {"version", version->number}});
   if (exchange.flag("fetchMaxId"))
     json["maxId"] = exchange.store.highest_id((version->id - 1) / kIdsInRange).id;
   return json;
@@ -174,6 +186,19 @@ Answer<Json> list_versions_of_id(Exchange& exchange) {
   Json places = Json::array();
   for (const VersionPtr& use : uses) places.push_back({{"subject", use->subject}, {"version", use->number}});
   return exchange.paged(places);
+}
+
+Answer<Json> list_ids_of_guid(Exchange& exchange) {
+  Json ids = Json::array();
+  const std::optional<Guid> guid = parse_guid(exchange.names.front());
+  for (const VersionPtr& first : guid ? exchange.store.in_each_context(*guid) : std::vector<VersionPtr>()) {
+    const auto is_listed = [&](const VersionPtr& use) {
+      return exchange.rights.has(Right::kList, use->subject);
+    };
+    if (std::ranges::any_of(uses_of(exchange, *first), is_listed))
+      ids.push_back({{"context", context_of(first->subject)}, {"id", first->id}});
+  }
+  return ids;
 }
 
 }  // namespace tributary::schema::rest

@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include "rest/candidate.h"
+#include "rest/configs.h"
 #include "tributary/base/crc32c.h"
 
 namespace tributary::schema::rest {
@@ -39,22 +40,27 @@ Answer<int32_t> next_id(Exchange& exchange) {
   return static_cast<int32_t>(id);
 }
 
+void take_identity(const Version& same, Version& version) {
+  version.id = same.id;
+  version.guid = same.guid;
+  version.definition = same.definition;
+  version.is_normalized = same.is_normalized;
+}
+
 // Sets the id. A schema that the context has already keeps its id, and its text.
 Answer<void> identify(Exchange& exchange, const Candidate& candidate, const std::vector<VersionPtr>& earlier,
                       Version& version) {
   const std::string_view context = context_of(version.subject);
-  Definition as_sent = candidate.definition;
-  as_sent.text = candidate.sent_text;
   std::vector<VersionPtr> same;
   if (const VersionPtr deleted = candidate.find_among(earlier); deleted && deleted->link.empty())
     same.push_back(deleted);
-  for (const Guid& guid : {candidate.definition.guid(), as_sent.guid()}) {
-    for (const VersionPtr& other : exchange.store.in_context(guid, context, 1))
-      if (other->definition->type == as_sent.type) same.push_back(other);
+  for (const Definition& definition : {candidate.definition, candidate.as_sent()}) {
+    for (const Guid& guid : {definition.guid(), definition.digest()})
+      if (VersionPtr other = candidate.find_among(exchange.store.in_context(guid, context, 1)))
+        same.push_back(std::move(other));
   }
   if (!same.empty()) {
-    version.id = same.front()->id;
-    version.definition = same.front()->definition;
+    take_identity(*same.front(), version);
     return {};
   }
   REST_ASSIGN(version.id, next_id(exchange));
@@ -67,10 +73,16 @@ Answer<void> import_version(Exchange& exchange, const Candidate& candidate, Vers
                   version.subject);
   version.id = candidate.id;
   if (candidate.number > 0) version.number = candidate.number;
+  if (!candidate.is_normalized())
+    version.definition = std::make_shared<const Definition>(candidate.as_sent());
+  version.guid = candidate.guid.value_or(version.definition->guid());
+  const auto with_guid = exchange.store.in_each_context(version.guid);
+  if (candidate.guid && !with_guid.empty() && with_guid.front()->definition->text != version.definition->text)
+    return refuse(kNotPermitted, "Another schema has the GUID {}", to_text(version.guid));
   const auto with_id = exchange.store.in_context(version.id, context_of(version.subject), 1);
   if (!with_id.empty() && !candidate.find_among(with_id))
     return refuse(kNotPermitted, "Another schema has the id {}", version.id);
-  if (!with_id.empty()) version.definition = with_id.front()->definition;
+  if (!with_id.empty()) take_identity(*with_id.front(), version);
   if (const VersionPtr taken = exchange.store.find(version.subject, version.number);
       taken && taken->id != version.id)
     return refuse(kNotPermitted, "Version {} of the subject has another schema, with the id {}",
@@ -89,9 +101,9 @@ Answer<void> add_version(Exchange& exchange, const Candidate& candidate,
     return refuse(kInvalidSchema, "The next version is {}, not {}", version.number, candidate.number);
   REST_ASSIGN(const auto conflicts, candidate.conflicts_with(live_ones(earlier)));
   if (!conflicts.empty())
-    return refuse(kIncompatible, "The schema is incompatible with the subject '{}', whose level is {}. {}",
-                  version.subject, name_of(*exchange.config_of(version.subject).level),
-                  fmt::join(conflicts, "; "));
+    return refuse(exchange.site.incompatible_code,
+                  "The schema is incompatible with the subject '{}', whose level is {}. {}", version.subject,
+                  name_of(*candidate.config().level), fmt::join(conflicts, "; "));
   return identify(exchange, candidate, earlier, version);
 }
 
@@ -104,35 +116,66 @@ Answer<void> check_room(const Exchange& exchange, const std::vector<VersionPtr>&
   return {};
 }
 
+// Returns the live version that the request means, or null if it asks for a new one.
+Answer<VersionPtr> find_registered(const Candidate& candidate, std::vector<VersionPtr> live, bool is_import) {
+  if (candidate.must_be_latest && !live.empty()) live = {live.back()};
+  const auto named = std::ranges::find(live, candidate.number, &Version::number);
+  VersionPtr known = named != live.end() ? candidate.find_among({*named}) : nullptr;
+  if (!known) known = candidate.find_among(live);
+  if (!known) return nullptr;
+  const bool has_id = candidate.id == 0 || candidate.id == known->id;
+  if (!has_id && !is_import)
+    return refuse(kOtherId, "The schema has the id {}, not {}", known->id, candidate.id);
+  return has_id && (candidate.number == 0 || candidate.number == known->number) ? known : nullptr;
+}
+
+// The version may have got metadata and rules from the config.
+Answer<VersionPtr> look_up_in(const Exchange& exchange, const std::string& subject) {
+  REST_ASSIGN(const auto versions, exchange.versions(subject, exchange.flag("deleted")));
+  REST_ASSIGN(Candidate candidate, Candidate::read(exchange, subject));
+  VersionPtr found = candidate.find_among(versions);
+  if (!found && has_defaults_or_overrides(candidate.config())) {
+    candidate.inherit(versions.back().get());
+    found = candidate.find_among(versions);
+  }
+  if (!found) return refuse(kNoSchema, "Schema not found");
+  return found;
+}
+
 }  // namespace
 
 // To hear the id of a schema that the subject has already, the right to read is enough.
 Answer<Json> register_version(Exchange& exchange) {
   REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
   REST_TRY(check_name(subject));
-  REST_ASSIGN(Candidate candidate, Candidate::read(exchange, subject));
   const std::vector<VersionPtr> earlier = exchange.all_versions(subject), live = live_ones(earlier);
   const bool is_import = exchange.mode_of(subject) == Mode::kImport;
-  if (const VersionPtr known = candidate.find_among(live)) {
-    const bool has_id = candidate.id == 0 || candidate.id == known->id;
-    if (has_id && (candidate.number == 0 || candidate.number == known->number))
-      return exchange.show_version(*known);
-    if (!has_id && !is_import)
-      return refuse(kOtherId, "The schema has the id {}, not {}", known->id, candidate.id);
-  }
+  const Version* previous = live.empty() || is_import ? nullptr : live.back().get();
+  REST_ASSIGN(Candidate candidate, Candidate::read(exchange, subject, previous));
+  // A change of the config's metadata or rules makes a new version of an old schema.
+  const bool is_annotated = !is_import && has_defaults_or_overrides(candidate.config());
+  if (is_annotated) candidate.inherit(previous);
+  REST_ASSIGN(const VersionPtr known, find_registered(candidate, live, is_import));
+  if (known) return exchange.show_version(*known);
   REST_TRY(exchange.need(Right::kWrite, subject));
   REST_TRY(exchange.check_writable(subject));
-  if (!is_import) REST_TRY(candidate.check_valid());
   REST_TRY(candidate.check_references_stay());
   REST_TRY(check_room(exchange, earlier));
-  if (!live.empty() && !is_import) candidate.inherit(*live.back()->definition);
+  const int32_t next = earlier.empty() ? 1 : earlier.back()->number + 1;
+  if (!is_import) {
+    if (!is_annotated) candidate.inherit(previous);
+    candidate.note_number(next);
+    REST_TRY(check_applicable(candidate.config(), subject));
+    REST_TRY(candidate.check_valid());
+  }
   Version version{.subject = subject,
-                  .number = earlier.empty() ? 1 : earlier.back()->number + 1,
+                  .number = next,
+                  .guid = candidate.definition.guid(),
                   .definition = std::make_shared<const Definition>(candidate.definition),
-                  .since = INT64_MAX};
+                  .since = INT64_MAX,
+                  .is_normalized = candidate.is_normalized()};
   REST_TRY(is_import ? import_version(exchange, candidate, version)
                      : add_version(exchange, candidate, earlier, version));
-  version.guid = version.definition->guid();
   exchange.append({record_of(version)});
   exchange.outcome.change =
       fmt::format("registered version {} of {:?} with the id {}", version.number, subject, version.id);
@@ -141,11 +184,14 @@ Answer<Json> register_version(Exchange& exchange) {
 
 Answer<Json> look_up(Exchange& exchange) {
   REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
-  REST_ASSIGN(const auto versions, exchange.versions(subject, exchange.flag("deleted")));
-  REST_ASSIGN(const Candidate candidate, Candidate::read(exchange, subject));
-  const VersionPtr found = candidate.find_among(versions);
-  if (!found) return refuse(kNoSchema, "Schema not found");
-  return exchange.show_version(*found);
+  Answer<VersionPtr> found = look_up_in(exchange, subject);
+  for (const std::string& other : found ? std::vector<std::string>() : exchange.stand_ins(subject)) {
+    auto there = look_up_in(exchange, other);
+    if (there || there.error().code == kDenied) found = std::move(there);
+    if (found) break;
+  }
+  if (!found) return tl::unexpected(std::move(found).error());
+  return exchange.show_version(**found);
 }
 
 Answer<Json> test_compatibility(Exchange& exchange) {
@@ -158,7 +204,7 @@ Answer<Json> test_compatibility(Exchange& exchange) {
   }
   REST_ASSIGN(Candidate candidate, Candidate::read(exchange, subject));
   if (!candidate.find_among(versions)) REST_TRY(candidate.check_valid());
-  if (!versions.empty()) candidate.inherit(*versions.back()->definition);
+  candidate.inherit(versions.empty() ? nullptr : versions.back().get());
   REST_ASSIGN(const auto conflicts, candidate.conflicts_with(std::move(versions)));
   Json json{{"is_compatible", conflicts.empty()}};
   if (exchange.flag("verbose")) json["messages"] = conflicts;

@@ -27,6 +27,7 @@ constexpr Row kRoutes[] = {
     {"GET", "schemas/ids/*/subjects", list_subjects_of_id},
     {"GET", "schemas/ids/*/versions", list_versions_of_id},
     {"GET", "schemas/guids/*", get_by_name},
+    {"GET", "schemas/guids/*/ids", list_ids_of_guid},
     {"GET", "schemas/types", list_types},
     {"GET", "schemas", list_schemas},
     {"GET", "subjects", list_subjects},
@@ -56,6 +57,7 @@ constexpr Row kRoutes[] = {
     {"GET", "contexts", list_contexts},
     {"GET", "", get_nothing},
     {"POST", "", get_nothing},
+    {"DELETE", "", delete_context},
     {"GET", "v1/metadata/id", get_cluster},
     {"GET", "v1/metadata/version", get_release},
 };
@@ -101,6 +103,8 @@ Answer<Json> run(Exchange& exchange) {
 
 bool Request::asks_for_one_schema() const {
   const rest::Path own = rest::Path(path).subspan(rest::names_context(path) ? 2 : 0);
+  const auto max_id = query.find("fetchMaxId");
+  if (max_id != query.end() && to_lower(max_id->second) == "true") return false;
   return method == "GET" && (rest::match("schemas/ids/*", own) || rest::match("schemas/guids/*", own) ||
                              rest::match("schemas/ids/*/schema", own));
 }

@@ -1,13 +1,8 @@
 // The config and the mode of a subject or a context.
-#include "rest/exchange.h"
+#include "rest/configs.h"
 
 namespace tributary::schema::rest {
 namespace {
-
-constexpr size_t kLongestSetting = 1000;
-// To accept and ignore them could leave fields unencrypted.
-constexpr const char* kUnsupportedSettings[] = {"defaultMetadata", "overrideMetadata", "defaultRuleSet",
-                                                "overrideRuleSet"};
 
 // Everybody may read the settings of a context: clients do so before they register.
 Answer<std::string> scope_of(const Exchange& exchange, Right right) {
@@ -22,36 +17,6 @@ Answer<std::string> scope_of(const Exchange& exchange, Right right) {
 
 bool inherits(const Exchange& exchange, const std::string& scope) {
   return exchange.flag("defaultToGlobal") || split_subject(scope).name.empty();
-}
-
-Json show_config(const Config& config, std::string_view name_of_level = "compatibilityLevel") {
-  Json json = Json::object();
-  add_members(config, name_of_level, json);
-  return json;
-}
-
-Answer<Config> read_config(const Json& body) {
-  for (const char* name : kUnsupportedSettings) {
-    if (const Json* value = member_of(body, name); value != nullptr && !value->empty())
-      return refuse(kNotPermitted, "'{}' is not supported; send the metadata and rules with each schema",
-                    name);
-  }
-  Config config;
-  REST_ASSIGN(const auto level, text_member_of(body, "compatibility", kInvalidLevel));
-  REST_ASSIGN(config.alias, text_member_of(body, "alias", kInvalidSubject));
-  REST_ASSIGN(config.group, text_member_of(body, "compatibilityGroup", kInvalidLevel));
-  if (const Json* normalize = member_of(body, "normalize")) {
-    if (!normalize->is_boolean()) return refuse(kBadRequest, "'normalize' must be true or false");
-    config.normalize = normalize->get<bool>();
-  }
-  if (config.alias.value_or("").size() + config.group.value_or("").size() > kLongestSetting)
-    return refuse(kTooLarge, "'alias' and 'compatibilityGroup' have at most {} bytes", kLongestSetting);
-  config.level = level_named(level.value_or(""));
-  if (level ? !config.level : show_config(config).empty())
-    return refuse(kInvalidLevel,
-                  "Invalid compatibility level: set 'compatibility' to NONE, BACKWARD, FORWARD, FULL, "
-                  "BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE or FULL_TRANSITIVE");
-  return config;
 }
 
 bool has_live_subjects(const Store& store, const std::string& scope) {
@@ -72,23 +37,20 @@ Answer<Json> get_config(Exchange& exchange) {
   REST_ASSIGN(const std::string scope, scope_of(exchange, Right::kList));
   if (!exchange.store.config(scope) && !inherits(exchange, scope))
     return refuse(kNoConfig, "Subject '{}' does not have subject-level compatibility configured", scope);
-  return show_config(exchange.config_of(scope));
+  return members_of(config_in_force(exchange.store, scope));
 }
 
 Answer<Json> put_config(Exchange& exchange) {
   REST_ASSIGN(const std::string scope, scope_of(exchange, Right::kConfigure));
   REST_ASSIGN(const Json body, exchange.body());
-  REST_ASSIGN(const Config asked, read_config(body));
+  Config asked, config = exchange.store.config(scope).value_or(Config());
+  REST_TRY(change_config(body, asked));
+  REST_TRY(change_config(body, config));
   REST_TRY(exchange.check_writable(scope));
-  Config config = exchange.store.config(scope).value_or(Config());
-  if (asked.level) config.level = asked.level;
-  if (asked.normalize) config.normalize = asked.normalize;
-  if (asked.alias) config.alias = asked.alias;
-  if (asked.group) config.group = asked.group;
   exchange.append({config_record(scope, config)});
   exchange.outcome.change =
-      fmt::format("set the config of {:?} to {}", scope, json_text(show_config(config)));
-  return show_config(asked, "compatibility");
+      fmt::format("set the config of {:?} to {:.2000}", scope, json_text(members_of(config)));
+  return members_of(asked, "compatibility");
 }
 
 Answer<Json> delete_config(Exchange& exchange) {
@@ -98,7 +60,7 @@ Answer<Json> delete_config(Exchange& exchange) {
   REST_TRY(exchange.check_writable(scope));
   exchange.append(exchange.store.tombstones({Key::Kind::kConfig, scope}));
   exchange.outcome.change = fmt::format("deleted the config of {:?}", scope);
-  return show_config(exchange.config_of(scope));
+  return members_of(config_in_force(exchange.store, scope));
 }
 
 Answer<Json> get_mode(Exchange& exchange) {
@@ -112,6 +74,7 @@ Answer<Json> put_mode(Exchange& exchange) {
   REST_ASSIGN(const std::string scope, scope_of(exchange, Right::kConfigure));
   REST_ASSIGN(const Json body, exchange.body());
   REST_ASSIGN(const auto name, text_member_of(body, "mode", kInvalidMode));
+  if (!name && body.contains("mode")) return delete_mode(exchange);
   const std::optional<Mode> mode = mode_named(name.value_or(""));
   if (!mode)
     return refuse(kInvalidMode, "Invalid mode: use READWRITE, READONLY, READONLY_OVERRIDE or IMPORT");
@@ -129,11 +92,20 @@ Answer<Json> put_mode(Exchange& exchange) {
 Answer<Json> delete_mode(Exchange& exchange) {
   REST_ASSIGN(const std::string scope, scope_of(exchange, Right::kConfigure));
   const std::optional<Mode> own = exchange.store.mode(scope);
-  if (!own && !split_subject(scope).name.empty())
+  const bool is_context = split_subject(scope).name.empty();
+  if (!own && !is_context && !exchange.flag("recursive"))
     return refuse(kNoSubject, "Subject '{}' has no mode of its own", scope);
   REST_TRY(check_own(exchange, scope));
   exchange.append(exchange.store.tombstones({Key::Kind::kMode, scope}));
-  exchange.outcome.change = fmt::format("deleted the mode of {:?}", scope);
+  const bool is_recursive = is_context && exchange.flag("recursive");
+  for (const std::string& below :
+       is_recursive ? exchange.store.scopes_with_mode() : std::vector<std::string>()) {
+    if (below == scope || context_of(below) != context_of(scope)) continue;
+    REST_TRY(exchange.need(Right::kConfigure, below));
+    exchange.append(exchange.store.tombstones({Key::Kind::kMode, below}));
+  }
+  exchange.outcome.change =
+      fmt::format("deleted the mode of {:?}{}", scope, is_recursive ? " and of its subjects" : "");
   return Json{{"mode", name_of(own.value_or(exchange.mode_of(scope)))}};
 }
 

@@ -45,12 +45,15 @@ void add_members(const Config& config, std::string_view name_of_level, Members& 
   if (config.normalize) to["normalize"] = *config.normalize;
   if (config.level) to[std::string(name_of_level)] = name_of(*config.level);
   if (config.group) to["compatibilityGroup"] = *config.group;
+  if (!config.others.empty()) to.update(read_json<Members>(config.others));
 }
 
 Record record_of(const Version& version) {
   Members value{{"subject", version.subject}, {"version", version.number}, {"id", version.id}};
   add_members(*version.definition, value);
   value["deleted"] = version.is_deleted;
+  if (version.guid != version.definition->guid()) value["guid"] = to_text(version.guid);
+  if (version.is_normalized) value["normalized"] = true;
   return {Key{Key::Kind::kSchema, version.subject, version.number}.text(), json_text(value)};
 }
 
@@ -74,6 +77,10 @@ Record deleted_subject_record(const std::string& subject, int32_t last_version) 
 Record highest_id_record(int32_t id, std::string_view topic_id) {
   return {Key{Key::Kind::kHighestId, "", (id - 1) / kIdsInRange}.text(),
           json_text(Members{{"id", id}, {"topicId", topic_id}})};
+}
+
+Record adoption_record(const std::string& promotion, std::string_view token) {
+  return {Key{Key::Kind::kAdoption, promotion}.text(), json_text(Members{{"token", token}})};
 }
 
 }  // namespace tributary::schema

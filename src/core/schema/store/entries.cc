@@ -5,7 +5,7 @@
 
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
-#include "tributary/crypto/hash.h"
+#include "tributary/base/text.h"
 #include "tributary/schema/names.h"
 
 namespace tributary::schema {
@@ -14,10 +14,11 @@ namespace {
 using Element = simdjson::dom::element;
 using KeyKind = Key::Kind;
 
-constexpr std::string_view kKeyTypes[] = {"SCHEMA",         "CONFIG",        "MODE",
-                                          "DELETE_SUBJECT", "CLEAR_SUBJECT", "NOOP"};
+constexpr std::string_view kKeyTypes[] = {"SCHEMA",        "CONFIG", "MODE", "DELETE_SUBJECT",
+                                          "CLEAR_SUBJECT", "NOOP",   "NOOP"};
 // The subject of a NOOP key that has the highest id: this, and the range.
 constexpr std::string_view kHighestIdPrefix = "__highest_id/";
+constexpr std::string_view kAdoptionPrefix = "__adopted/";  // and the name of a promotion
 constexpr size_t kDeepestEntry = 100;
 
 tl::unexpected<Error> foreign(std::string why) { return fail(Errc::kCorruption, std::move(why)); }
@@ -66,6 +67,34 @@ Result<Definition> read_definition(const Element& value) {
   return definition;
 }
 
+// Confluent's registry stores the GUID in one of two forms, or leaves it to the reader.
+Guid read_guid(const Element& value, const Definition& definition) {
+  if (const auto guid = parse_guid(member<std::string_view>(value, "guid").value_or(""))) return *guid;
+  const std::string md5 = from_base64(member<std::string_view>(value, "md5").value_or("")).value_or("");
+  if (Guid guid{}; md5.size() == guid.size()) {
+    std::ranges::copy(md5, guid.begin());
+    return guid;
+  }
+  return definition.guid(member<simdjson::dom::object>(value, "metadata").has_value(),
+                         member<simdjson::dom::object>(value, "ruleSet").has_value());
+}
+
+Result<Config> read_config(const Element& value) {
+  constexpr std::string_view kTyped[] = {"subject", "compatibilityLevel", "normalize", "alias",
+                                         "compatibilityGroup"};
+  Config config{level_named(text_in(value, "compatibilityLevel").value_or("")),
+                member<bool>(value, "normalize"), text_in(value, "alias"),
+                text_in(value, "compatibilityGroup")};
+  if (!config.level && text_in(value, "compatibilityLevel")) return foreign("its level is unknown");
+  for (const auto [name, setting] : value.get_object().value_unsafe()) {
+    if (setting.is_null() || std::ranges::count(kTyped, name) > 0) continue;
+    config.others += fmt::format("{}{}:{}", config.others.empty() ? '{' : ',', json_string(std::string(name)),
+                                 simdjson::minify(setting));
+  }
+  if (!config.others.empty()) config.others += '}';
+  return config;
+}
+
 Result<std::optional<Key>> read_key(const Element& json) {
   const auto type = member<std::string_view>(json, "keytype");
   if (!type) return foreign("its key has no keytype");
@@ -75,6 +104,8 @@ Result<std::optional<Key>> read_key(const Element& json) {
   if (key.kind == KeyKind::kSchema) {
     TRIBUTARY_ASSIGN(key.number, positive_in(json, "version"));
   }
+  if (key.kind == KeyKind::kHighestId && key.subject.starts_with(kAdoptionPrefix))
+    return Key{KeyKind::kAdoption, key.subject.substr(kAdoptionPrefix.size())};
   if (key.kind == KeyKind::kHighestId) {
     if (!key.subject.starts_with(kHighestIdPrefix)) return std::nullopt;
     key = {key.kind, "", parse_number<int32_t>(key.subject.substr(kHighestIdPrefix.size())).value_or(0)};
@@ -89,14 +120,14 @@ Status read_value(const Element& value, Entry& entry) {
       TRIBUTARY_ASSIGN(entry.id, positive_in(value, "id"));
       TRIBUTARY_ASSIGN(entry.definition, read_definition(value));
       entry.is_deleted = member<bool>(value, "deleted").value_or(false);
+      entry.is_normalized = member<bool>(value, "normalized").value_or(false);
+      entry.guid = read_guid(value, entry.definition);
       return {};
     }
-    case KeyKind::kConfig:
-      entry.config = {level_named(text_in(value, "compatibilityLevel").value_or("")),
-                      member<bool>(value, "normalize"), text_in(value, "alias"),
-                      text_in(value, "compatibilityGroup")};
-      if (!entry.config.level && text_in(value, "compatibilityLevel")) return foreign("its level is unknown");
+    case KeyKind::kConfig: {
+      TRIBUTARY_ASSIGN(entry.config, read_config(value));
       return {};
+    }
     case KeyKind::kMode:
       // Another registry knows more modes, and none of them takes new schemas.
       entry.mode = mode_named(text_in(value, "mode").value_or("")).value_or(Mode::kReadOnly);
@@ -112,23 +143,13 @@ Status read_value(const Element& value, Entry& entry) {
       entry.topic_id = text_in(value, "topicId").value_or("");
       return {};
     }
+    case KeyKind::kAdoption:
+      entry.token = text_in(value, "token").value_or("");
   }
   return {};
 }
 
 }  // namespace
-
-Guid Definition::guid() const {
-  std::string bytes = text;
-  for (const auto& [name, subject, version] : references) {
-    std::array<uint8_t, sizeof(version)> number{};
-    store_be(number.data(), version);
-    bytes.append(name).append(subject).append(as_text(number));
-  }
-  Guid guid{};
-  std::ranges::copy(crypto::md5(bytes.append(metadata).append(rules)), guid.begin());
-  return guid;
-}
 
 std::string Version::subject_of(const Reference& reference) const {
   if (split_subject(reference.subject).context.empty())
@@ -141,7 +162,8 @@ std::string Key::text() const {
   if (kind == Kind::kSchema)
     return fmt::format(R"({{"keytype":"{}","subject":{},"version":{},"magic":1}})", type,
                        json_string(subject), number);
-  const std::string name = kind == Kind::kHighestId ? fmt::format("{}{}", kHighestIdPrefix, number) : subject;
+  std::string name = kind == Kind::kHighestId ? fmt::format("{}{}", kHighestIdPrefix, number) : subject;
+  if (kind == Kind::kAdoption) name.insert(0, kAdoptionPrefix);
   return fmt::format(R"({{"keytype":"{}","subject":{},"magic":0}})", type,
                      name.empty() ? "null" : json_string(name));
 }

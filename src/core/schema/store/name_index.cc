@@ -14,7 +14,8 @@ NameIndex::Rank NameIndex::Order::rank_of(const VersionPtr& version) {
 }
 
 void NameIndex::add(const VersionPtr& version) {
-  for (const SchemaName& name : {SchemaName(version->id), SchemaName(version->guid)}) {
+  for (const SchemaName& name :
+       {SchemaName(version->id), SchemaName(version->guid), SchemaName(version->digest)}) {
     Uses& uses = uses_[name];
     uses.erase(version);
     uses.insert(version);
@@ -22,7 +23,8 @@ void NameIndex::add(const VersionPtr& version) {
 }
 
 void NameIndex::remove(const VersionPtr& version) {
-  for (const SchemaName& name : {SchemaName(version->id), SchemaName(version->guid)}) {
+  for (const SchemaName& name :
+       {SchemaName(version->id), SchemaName(version->guid), SchemaName(version->digest)}) {
     const auto found = uses_.find(name);
     if (found != uses_.end() && found->second.erase(version) > 0 && found->second.empty()) uses_.erase(found);
   }

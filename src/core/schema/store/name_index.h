@@ -1,4 +1,4 @@
-// Finds the versions that have a schema, by its id or its GUID. One thread at a time.
+// Finds the versions that have a schema, by its id, its GUID or its digest. One thread at a time.
 #pragma once
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <set>

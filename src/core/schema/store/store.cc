@@ -70,6 +70,9 @@ void Store::take(std::string_view link, Offset offset, Entry entry) {
     case Key::Kind::kClearSubject:
       if (!entry.is_tombstone) clear(subject, offset);
       return;
+    case Key::Kind::kAdoption:
+      if (link.empty()) set_or_erase(adoptions_, entry, entry.token);
+      return;
     case Key::Kind::kHighestId:
       if (entry.is_tombstone || !link.empty()) return;
       HighestId& highest = highest_ids_[(entry.id - 1) / kIdsInRange];
@@ -78,7 +81,7 @@ void Store::take(std::string_view link, Offset offset, Entry entry) {
 }
 
 void Store::take_schema(std::string_view link, Offset offset, Entry entry) {
-  const Guid guid = entry.definition.guid();
+  const Guid guid = entry.guid;
   if (const auto known = versions_.find({entry.key.subject, entry.key.number}); known != versions_.end()) {
     const VersionPtr before = known->second;
     const bool stays =
@@ -88,9 +91,11 @@ void Store::take_schema(std::string_view link, Offset offset, Entry entry) {
     if (stays) offset = before->since;
   }
   if (entry.is_tombstone) return;
+  const Guid digest = entry.definition.digest();
   const auto version = std::make_shared<const Version>(
       Version{std::move(entry.key.subject), entry.key.number, entry.id, guid, entry.is_deleted,
-              std::make_shared<const Definition>(std::move(entry.definition)), std::string(link), offset});
+              std::make_shared<const Definition>(std::move(entry.definition)), std::string(link), offset,
+              digest, entry.is_normalized});
   note_id(version);
   add(version);
 }
@@ -161,7 +166,7 @@ void Store::note_id(const VersionPtr& version) {
     return linked_subject(one.link, split_subject(one.subject).name) == one.subject;
   };
   for (const VersionPtr& other : by_name_->first_in_each_context(version->id)) {
-    if (other->guid == version->guid) continue;
+    if (other->guid == version->guid || other->digest == version->digest) continue;
     const bool is_rival =
         !version->link.empty() && context_of(other->subject) == context_of(version->subject);
     if (is_rival && rivals_.count(version->id) == 0)
@@ -243,6 +248,18 @@ std::vector<Store::Subject> Store::subjects(std::string_view prefix) const {
   return found;
 }
 
+std::vector<std::string> Store::contexts() const {
+  const Lock lock(mutex_);
+  std::vector<std::string> found;
+  for (auto at = versions_.lower_bound({":.", 0});
+       at != versions_.end() && at->first.first.starts_with(":.");) {
+    const std::string context(context_of(at->first.first));
+    if (context != kDefaultContext) found.push_back(context);
+    at = versions_.lower_bound({fmt::format(":{};", context), 0});  // the semicolon follows the colon
+  }
+  return found;
+}
+
 bool Store::is_linked(std::string_view context) const {
   const Lock lock(mutex_);
   return std::ranges::any_of(links_, [name = context.substr(1)](const std::string& link) {
@@ -258,6 +275,19 @@ std::optional<Config> Store::config(std::string_view scope) const {
 std::optional<Mode> Store::mode(std::string_view scope) const {
   const Lock lock(mutex_);
   return value_in(modes_, scope);
+}
+
+std::vector<std::string> Store::scopes_with_mode() const {
+  const Lock lock(mutex_);
+  std::vector<std::string> scopes;
+  scopes.reserve(modes_.size());
+  for (const auto& [scope, mode] : modes_) scopes.push_back(scope);
+  return scopes;
+}
+
+std::string Store::adoption(std::string_view promotion) const {
+  const Lock lock(mutex_);
+  return value_in(adoptions_, promotion).value_or("");
 }
 
 Store::HighestId Store::highest_id(int32_t range) const {

@@ -24,7 +24,8 @@ void print_group_summary(Output& out, const DescribedGroup& d) {
       {"MEMBERS", std::to_string(d.group.members.size())},
       {"TOTAL-LAG", lag_cell(d.total.lag)}};
   if (d.total.deleted_unread > 0) lines.emplace_back("DELETED-UNREAD", lag_cell(d.total.deleted_unread));
-  if (d.total.lag > 0) lines.emplace_back("REASON", d.reason.text);
+  if (d.total.lag > 0 || d.reason.kind == LagReason::Kind::kDeadLettersBlocked)
+    lines.emplace_back("REASON", d.reason.text);
   out.print(to_lines(lines));
 }
 

@@ -6,7 +6,9 @@
 #include "records/reading_plan.h"
 #include "records/record_coding.h"
 #include "records/record_filter.h"
+#include "records/record_output.h"
 #include "records/record_verbs.h"
+#include "records/share_consume.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/last_records.h"
@@ -59,11 +61,8 @@ class Printing {
         plan_(plan),
         watch_(watch),
         selection_(selection),
-        json_(session.out.json() || options.format == "json"),
-        count_(options.count),
-        catalog_(session.catalog()) {
-    if (options.decode.value_or(json_ || isatty(STDOUT_FILENO) == 1)) decoding_.emplace(session, !json_);
-  }
+        catalog_(session.catalog()),
+        output_(session, options, selection.format) {}
 
   void run() {
     out_.make_stream();
@@ -99,7 +98,8 @@ class Printing {
 
   std::string summary() const {
     constexpr size_t kShown = 10;
-    std::string text = fmt::format("{}; records read: {}", failed_ ? "stopped" : "interrupted", printed_);
+    std::string text =
+        fmt::format("{}; records read: {}", failed_ ? "stopped" : "interrupted", output_.printed());
     size_t shown = 0;
     for (const auto& [id, offset] : next_) {
       if (shown++ == kShown) return text + fmt::format(" and {} more", next_.size() - kShown);
@@ -109,8 +109,7 @@ class Printing {
   }
 
   bool finished() const {
-    return Interrupt::count() > 0 || reader_gone_ || !out_.writable() || failed_ ||
-           (count_ >= 0 && static_cast<int64_t>(printed_) >= count_) ||
+    return Interrupt::count() > 0 || reader_gone_ || !out_.writable() || failed_ || output_.left() <= 0 ||
            (plan_ != nullptr && plan_->finished());
   }
 
@@ -157,16 +156,7 @@ class Printing {
       report_.failure("--filter", is_kept.error().message);
       failed_ = true;
     }
-    if (!is_kept.value_or(false)) return;
-    if (decoding_) decoding_->decode(record);
-    record.number = ++printed_;
-    line_.clear();
-    if (json_) {
-      print_json_record(record, line_);
-    } else {
-      print_record(selection_.format, record, line_);
-    }
-    out_.print(line_);
+    if (is_kept.value_or(false)) output_.print(record);
   }
 
   static PartitionId id_of(const rd_kafka_message_t& message) {
@@ -180,15 +170,12 @@ class Printing {
   ReadingPlan* plan_;
   ArchiveWatch& watch_;
   Selection& selection_;
-  bool json_;
-  int64_t count_;
   schema::Catalog& catalog_;
-  std::optional<RecordDecoding> decoding_;
-  uint64_t taken_ = 0, printed_ = 0;
+  RecordOutput output_;
+  uint64_t taken_ = 0;
   Positions next_, unflushed_;
   bool failed_ = false;
   bool reader_gone_ = false;
-  std::string line_;
 };
 
 std::vector<std::pair<std::string, std::string>> settings_of(const ConsumeOptions& options, bool from_end) {
@@ -380,6 +367,7 @@ Status consume(Session& session, const ConsumeOptions& options) {
     session.report.note("reading " + times);
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics, options.regex));
   if (topics.topics.empty()) return {};
+  if (options.share) return consume_as_share_member(session, options, topics, selection.format);
   TRIBUTARY_ASSIGN(KafkaConfig config, make_config(session, settings_of(options, from_end)));
   if (!options.group.empty()) return read_as_member(session, options, topics, std::move(config), selection);
   return read_partitions(session, options, range, std::move(topics), std::move(config), selection);

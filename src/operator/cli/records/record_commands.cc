@@ -124,6 +124,12 @@ void add_consume_command(CLI::App& program, Session& session) {
           "--no-decode", [&options] { options.decode = false; }, "Print the bytes as they are")
       ->excludes("--decode");
   command.add_option("--rack", options.rack, "Prefer replicas in this rack")->type_name("RACK");
+  command
+      .add_flag("--share", options.share,
+                "The group is a share group: accept each record that is printed. The group's configs say "
+                "where it begins")
+      ->needs("--group")
+      ->excludes("--offset", "--from-beginning", "--filter", "--partitions", "--read-committed", "--rack");
   command.footer(kFormats);
 }
 

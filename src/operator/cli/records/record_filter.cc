@@ -18,17 +18,19 @@ Result<bool> RecordFilter::keeps(const RecordView& record, schema::Catalog& cata
   if (!filter_) return true;
   std::vector<uint8_t> storage;
   const wire::RecordView view = encoded_view(record, storage);
-  const link::Verdict verdict = filter_->evaluate(
-      {&view, record.timestamp, record.partition, record.offset, {}, {&catalog, record.topic}}, scratch_);
+  const link::FilteredRecord filtered{&view, record.timestamp,        record.partition, record.offset,
+                                      {},    {&catalog, record.topic}};
+  const link::Verdict verdict = filter_->evaluate(filtered, scratch_);
   if (verdict == link::Verdict::kUndecided) return tl::unexpected(scratch_.why_undecided());
-  unparsable_ += verdict == link::Verdict::kUnparsable;
+  if (verdict == link::Verdict::kUnparsable) unparsable_.add(filtered);
   return verdict == link::Verdict::kKeep;
 }
 
 void RecordFilter::finish(ops::Report& report) const {
-  if (unparsable_ > 0)
-    report.note(fmt::format("records left out because their values have no known schema and are not JSON: {}",
-                            unparsable_));
+  if (unparsable_.count > 0)
+    report.note(fmt::format(
+        "records left out because their values have no known schema and are not JSON: {}, such as {}",
+        unparsable_.count, unparsable_.example()));
 }
 
 }  // namespace tributary::cli

@@ -18,7 +18,7 @@ class RecordFilter {
  private:
   std::optional<link::Filter> filter_;
   link::Filter::Scratch scratch_;
-  uint64_t unparsable_ = 0;
+  link::UnparsableRecords unparsable_;
 };
 
 }  // namespace tributary::cli

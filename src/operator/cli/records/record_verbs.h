@@ -39,6 +39,7 @@ struct ConsumeOptions {
   std::string offset = "start";
   std::string partitions;
   std::string group;
+  bool share = false;  // the group is a share group
   std::string format = "%v\\n";
   int64_t count = -1;  // -1: no limit
   bool read_committed = false;

@@ -18,6 +18,7 @@ import { Tabs, TopicLink, View } from "../ui/View";
 import { DeleteGroup, DeleteOffsets, ResetOffsets } from "./dialogs";
 import { DeletedUnread, GroupState } from "./group";
 import { ReasonNotice } from "./reason";
+import { ShareTerms } from "./ShareTerms";
 
 const RECORDS: Series<LagPoint>[] = [{ label: "Now", color: "accent", valueOf: ({ lag }) => lag }];
 const SECONDS: Series<LagPoint>[] = [{ label: "Now", color: "violet", valueOf: ({ lag_seconds }) => lag_seconds }];
@@ -178,6 +179,7 @@ export function GroupView({ group, tab = "offsets" }: { group: string; tab?: str
         />
       )}
       {data && data.reason.kind !== "caught_up" && data.reason.kind !== "lost" && <ReasonNotice reason={data.reason} />}
+      {isShareGroup(data) && <ShareTerms group={group} />}
       <div className="halves">
         <Panel title="Lag in records" of={lag}>
           {(known) => (

@@ -19,6 +19,7 @@ const LOOKS: Record<LagReason["kind"], [title: string, tone: Tone]> = {
   stuck: ["Stuck", "bad"],
   held: ["Held up", "bad"],
   lost: ["Records lost", "bad"],
+  dead_letters_blocked: ["Dead letters blocked", "bad"],
 };
 
 /** A broker of a later version may know more kinds. */

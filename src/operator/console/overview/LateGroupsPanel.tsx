@@ -18,16 +18,28 @@ const COLUMNS: Column<GroupRow>[] = [
   { title: "Progress", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
 ];
 
-/** The groups with the oldest unread records. It is left out while all keep up. */
-export function LateGroupsPanel() {
-  const groups = useResource<Page<GroupRow>>(
-    withQuery("v1/groups", { ...WORST_FIRST, limit: 5, activity: true }),
-    10_000,
-  );
+const MOST_SHOWN = 5;
+const STATES_WITH_MEMBERS = "Stable,PreparingRebalance,CompletingRebalance,Assigning,Reconciling,NotReady";
+
+function useLateGroups(state: string) {
+  const query = { ...WORST_FIRST, limit: MOST_SHOWN, activity: true, state };
+  const groups = useResource<Page<GroupRow>>(withQuery("v1/groups", query), 10_000);
   const late = groups.data?.items.filter(
     ({ activity, reason }) => activity?.lag !== 0 && activity && reason && !isFine(reason),
   );
-  if (!late?.length) return null;
+  return { groups, late: late ?? [] };
+}
+
+/**
+ * The groups with the oldest unread records. Those with members come first, because abandoned groups are always the
+ * furthest behind. It is left out while all keep up.
+ */
+export function LateGroupsPanel() {
+  const { groups, late: live } = useLateGroups(STATES_WITH_MEMBERS);
+  const { late: empty } = useLateGroups("Empty");
+  const others = empty.filter(({ group }) => !live.some((one) => one.group === group));
+  const late = [...live, ...others].slice(0, MOST_SHOWN);
+  if (late.length === 0) return null;
   return (
     <Panel
       title="Groups that are behind"

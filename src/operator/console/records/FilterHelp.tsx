@@ -2,10 +2,13 @@ import { Button } from "../ui/Button";
 import { closeDialog, Dialog, openDialog } from "../ui/Dialog";
 
 const EXAMPLES: [filter: string, finds: string][] = [
-  ["4711 refund", "All these words in the key, the value or a header, in any case."],
+  ["4711 refund", "All these words in the key, the value or a header, ignoring case."],
   ['"not found" OR timeout', "A phrase, or a word. OR and NOT need capitals."],
-  ["order.total > 100 and key = eu-1", "Fields of JSON, Avro or Protobuf, and key, value, partition or timestamp."],
-  ["items[0].name contains bolt", "A part of a field, in any case."],
+  [
+    "order.total > 100 and key = eu-1",
+    "Fields of JSON, Avro or Protobuf, and key, value, partition, offset or timestamp.",
+  ],
+  ["items[0].name contains bolt", "A part of a field, ignoring case."],
   ['country in ("DE", "FR")', "One of several values."],
   ['key starts_with "eu-"', "A beginning."],
   ['value =~ "time(d )?out"', "A regular expression."],

@@ -43,7 +43,7 @@ export function ScanStatus({
   const facts = [`${integer(matched)} matched`, `${integer(scanned_records)} scanned (${bytes(scanned_bytes)})`];
   if (remaining > 0) facts.push(`${integer(scan.remaining)} left`);
   if (uncounted > 0) facts.push(`${plural(uncounted, "partition")} not counted`);
-  if (unparsable > 0) facts.push(`${integer(unparsable)} not JSON`);
+  if (unparsable > 0) facts.push(`${integer(unparsable)} unreadable`);
   if (skipped > 0) facts.push(`${plural(skipped, "offset")} skipped to stay live`);
   return (
     <>
@@ -74,6 +74,13 @@ export function ScanStatus({
         </div>
       </div>
       {error && <Notice tone="bad" text={sentence(error.message)} />}
+      {unparsable > 0 && (
+        <Notice
+          tone="warn"
+          title={`The filter could not read ${plural(unparsable, "record")}, which may match`}
+          text={sentence(`for example, ${scan.unparsable_example}`)}
+        />
+      )}
       <Notices tone="warn" title="Not scanned" lines={scan.unscanned.map(lineOf)} />
     </>
   );

@@ -1,5 +1,5 @@
 // Fields of the value as columns of the list.
-import { isObject, parseExact } from "../api/json";
+import { isObject, parseRecord, recordText } from "../api/json";
 import { Field } from "../api/schema";
 import { splitList } from "../text/format";
 import { Text } from "../text/Text";
@@ -12,7 +12,7 @@ export const columnsOf = (typed: string) => [...new Set(splitList(typed))].slice
 
 function documentOf(value: Field | null): unknown {
   try {
-    return parseExact((value?.decoded?.by === "schema" ? value.decoded.json : value?.text) ?? "");
+    return parseRecord((value?.decoded?.by === "schema" ? value.decoded.json : value?.text) ?? "");
   } catch {
     return undefined;
   }
@@ -33,8 +33,9 @@ export function FieldCells({ value, columns }: { value: Field | null; columns: s
   const document = documentOf(value);
   const cells = columns.map((path) => {
     const part = partOf(document, path);
-    const text = typeof part === "string" ? part : JSON.stringify(part);
-    const absent = document === undefined && (value?.decoded ?? value)?.cut ? "too long" : "missing";
+    const text = typeof part === "string" ? part : recordText(part ?? null);
+    const whyUnread = (value?.decoded ?? value)?.cut ? "too long" : "unreadable";
+    const absent = document === undefined && value ? whyUnread : "missing";
     return (
       <td key={path} className="mono">
         {part === undefined ? <span className="absent">{absent}</span> : <Text>{text.slice(0, LONGEST_CELL)}</Text>}

@@ -78,6 +78,32 @@ std::set<std::string> mirrors_of_deleted(const AwaitedLink& awaited, const LinkS
   return names;
 }
 
+OffsetList starts_of_sources(Cluster& source, const std::set<std::string>& topics) {
+  if (topics.empty()) return {};
+  return source.metadata(std::vector(topics.begin(), topics.end()))
+      .and_then([&](const Metadata& found) { return list_offsets(source, found, kEarliest); })
+      .value_or(OffsetList{});
+}
+
+// A partition knows its lag a moment before it finds out that its next records are deleted.
+std::string why_about_to_stop(const AwaitedLink& awaited, const LinkStatus& link) {
+  const auto definition = link::parse_link(link.name, json_text(link.definition));
+  if (!definition || std::ranges::any_of(definition->flows, &link::FlowDefinition::archive)) return {};
+  const auto is_behind = [](const LinkPartition& one) {
+    return (one.state == "gathering" || one.state == "mirroring") && one.position && one.lag > 0;
+  };
+  std::set<std::string> topics;
+  for (const LinkPartition& one : link.partitions)
+    if (is_behind(one)) topics.insert(one.source_topic);
+  OffsetList starts = starts_of_sources(awaited.source->cluster(), topics);
+  for (const LinkPartition& one : link.partitions) {
+    if (is_behind(one) && starts[{one.source_topic, one.source_partition}].offset > *one.position)
+      return fmt::format("{}-{}: its source no longer has offset {}", one.topic, one.partition,
+                         *one.position);
+  }
+  return {};
+}
+
 // Returns why the link does not run yet; empty if it does. Only a source that has answered tells a lag.
 std::string why_not_running(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
   if (!link) return link.error().message;
@@ -96,7 +122,7 @@ std::string why_not_running(const AwaitedLink& awaited, const Result<LinkStatus>
       return fmt::format("{}-{}: {}", one.topic, one.partition,
                          one.reason.empty() ? "its source has not answered" : one.reason);
   }
-  return {};
+  return why_about_to_stop(awaited, *link);
 }
 
 std::string way_out(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
@@ -140,12 +166,7 @@ void report_missed(Session& session, const AwaitedLink& awaited, const LinkStatu
   std::set<std::string> names;
   for (const LinkPartition& one : link.partitions)
     if (one.state == "failed") names.insert(one.source_topic);
-  Cluster& source = awaited.source->cluster();
-  OffsetList starts;
-  if (!names.empty())
-    starts = source.metadata(std::vector(names.begin(), names.end()))
-                 .and_then([&](const Metadata& topics) { return list_offsets(source, topics, kEarliest); })
-                 .value_or(OffsetList{});
+  OffsetList starts = starts_of_sources(awaited.source->cluster(), names);
   for (const LinkPartition& one : link.partitions) {
     const std::string what = fmt::format("{} partition {}", one.source_topic, one.source_partition);
     const Offset start = starts[{one.source_topic, one.source_partition}].offset;

@@ -6,6 +6,7 @@
 #include "archive/replay_parts.h"
 #include "archive/replay_placement.h"
 #include "common/typed_time.h"
+#include "common/wording.h"
 #include "records/bare_letters.h"
 #include "records/filter_count.h"
 #include "tributary/base/text.h"
@@ -15,6 +16,7 @@
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/spans.h"
+#include "tributary/ops/typed_filter.h"
 
 namespace tributary::ops {
 namespace {
@@ -129,22 +131,23 @@ std::vector<BatchRange> ranges_of(const ReplayPlan& plan) {
 
 Status count_matching(Session& session, const ReplayOptions& options, ReplayPlan& plan) {
   TRIBUTARY_ASSIGN(const link::Filter filter, link::Filter::compile(options.filter));
-  uint64_t unparsable = 0;
+  link::UnparsableRecords unparsable;
   auto part = plan.parts.begin();
   for (BatchRange& range : ranges_of(plan)) {
     range.isolation = Isolation::kReadCommitted;
     range.filter = options.filter;
     TRIBUTARY_ASSIGN(const FilterCount count, count_kept(session, range, filter, plan.definition.times));
     (part++)->matching = count.kept;
-    unparsable += count.unparsable;
+    unparsable.add(count.unparsable);
     if (count.end < range.until)
       session.report.note(
           fmt::format("partition {} is counted up to offset {}, where an open transaction begins",
                       range.partition.second, count.end));
   }
-  if (unparsable > 0)
-    session.report.note(
-        fmt::format("records that do not match because their value is not JSON: {}", unparsable));
+  if (unparsable.count > 0)
+    session.report.note(fmt::format(
+        "records that would be left out because the filter cannot read their values: {}, such as {}",
+        unparsable.count, unparsable.example()));
   return {};
 }
 
@@ -166,17 +169,59 @@ void comment_on_parts(Session& session, const ReplayOptions& options, const Repl
     session.report.note("these offsets are counted before the filter; fewer records may be copied");
 }
 
-// Returns the filter that the replay runs with. A topic whose configs are unknown may have such letters.
-Result<std::string> without_bare_letters(Session& session, const ReplayOptions& options) {
-  const auto takes_letters = read_config(session.cluster(), {ConfigResource::Type::kTopic, options.topic},
+// A topic whose configs are unknown may have dead letters of share groups.
+bool may_have_letters(Session& session, const std::string& topic) {
+  const auto takes_letters = read_config(session.cluster(), {ConfigResource::Type::kTopic, topic},
                                          "errors.deadletterqueue.group.enable");
-  if (takes_letters && to_lower(*takes_letters) != "true") return options.filter;
-  if (!options.filter.empty()) TRIBUTARY_TRY(link::Filter::compile(options.filter));
-  session.report.note(fmt::format("dead letters without key and value are left out, if there are any: {}",
-                                  kWhyLettersAreBare));
-  const std::string is_whole =
-      fmt::format(R"(not (header("{}") exists and {}))", kShareLetterHeader, kIsBareLetter);
-  return options.filter.empty() ? is_whole : fmt::format("({}) and {}", options.filter, is_whole);
+  return !takes_letters || to_lower(*takes_letters) == "true";
+}
+
+std::string bare_letter_condition() {
+  return fmt::format(R"(header("{}") exists and {})", kShareLetterHeader, kIsBareLetter);
+}
+
+std::string narrowed(const std::string& filter, const std::string& condition) {
+  return filter.empty() ? condition : fmt::format("({}) and {}", filter, condition);
+}
+
+// Returns how many bare letters the operator has chosen, and where the first is. Empty if there is none.
+Result<std::string> find_bare_letters(Session& session, const ReplayOptions& options,
+                                      const ReplayPlan& plan) {
+  const std::string text = narrowed(options.filter, bare_letter_condition());
+  TRIBUTARY_ASSIGN(const link::Filter filter, link::Filter::compile(text));
+  int64_t letters = 0;
+  std::string first;
+  for (BatchRange& range : ranges_of(plan)) {
+    range.filter = text;
+    TRIBUTARY_ASSIGN(const FilterCount count, count_kept(session, range, filter, plan.definition.times));
+    if (letters == 0)
+      first = fmt::format("partition {}, offset {}", range.partition.second, count.first_kept);
+    letters += static_cast<int64_t>(count.kept);
+  }
+  if (letters == 0) return "";
+  return fmt::format("{} without key and value cannot be sent back, such as {}: {}",
+                     number_of(letters, "dead letter"), first, kWhyLettersAreBare);
+}
+
+// After a success, people empty the topic of dead letters. So a letter that is left out is a failure.
+void report_bare_letters(Session& session, const ReplayOptions& options, ReplayPlan& plan) {
+  const auto found = find_bare_letters(session, options, plan);
+  const std::string text =
+      found ? *found
+            : "dead letters without key and value are left out, and could not be counted: " +
+                  found.error().message;
+  plan.leaves_letters_out = !text.empty();
+  if (text.empty()) return;
+  options.dry_run ? session.report.note(text) : session.report.failure(plan.topic, text);
+}
+
+// A replay takes only the exact language of links, so that a mistake does not become a search for words.
+Status check_replay_filter(const std::string& text) {
+  if (text.empty()) return {};
+  auto exact = link::Filter::compile(text);
+  if (exact) return {};
+  if (const auto typed = parse_typed_filter(text)) exact.error().message += "; did you mean: " + typed->text;
+  return tl::unexpected(exact.error());
 }
 
 std::string name_for(const Session& session, const ReplayOptions& options) {
@@ -321,6 +366,12 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   if (const auto fault = control::target_name_fault(options.into))
     return fail(Errc::kInvalidArgument, "--into: " + *fault);
   TRIBUTARY_TRY(check_placement_options(options));
+  if (Status valid = check_replay_filter(options.filter); !valid) {
+    if (options.dry_run) return tl::unexpected(std::move(valid).error());
+    session.report.failure(options.topic, wire::ErrorCode::kInvalidConfig,
+                           valid.error().message);  // as the brokers would
+    return std::nullopt;
+  }
   ReplayPlan plan{.topic = options.topic, .into = options.into};
   TRIBUTARY_ASSIGN(plan.definition.times, times_of(session, options));
   TRIBUTARY_ASSIGN(plan.source, find_topics(session, {options.topic}, false));
@@ -330,7 +381,8 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   keep_partitions(session, plan.source, options.partitions);
   TRIBUTARY_TRY(find_parts(session, plan));
   if (session.report.failed()) return std::nullopt;
-  TRIBUTARY_ASSIGN(options.filter, without_bare_letters(session, given));
+  const bool has_letters = may_have_letters(session, options.topic);
+  if (has_letters) options.filter = narrowed(given.filter, fmt::format("not ({})", bare_letter_condition()));
   TRIBUTARY_ASSIGN(plan.definition.placement, choose_placement(session, options, whole, ranges_of(plan)));
   TRIBUTARY_ASSIGN(const std::string definition, definition_for(options, plan));
   if (!options.dry_run) {
@@ -341,6 +393,7 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
     TRIBUTARY_TRY(count_matching(session, options, plan));
   }
   comment_on_parts(session, options, plan);
+  if (has_letters && (options.counts_matches || !options.dry_run)) report_bare_letters(session, given, plan);
   if (plan.link && !options.wait) {
     session.report.note(fmt::format(
         "the brokers copy the records; 'link describe {0}' shows the progress. When all partitions are done, "

@@ -51,8 +51,9 @@ void say_placement(Report& report, const ReplayOptions& options, const link::Pla
     report.note(fmt::format("{} has {} partitions and {} has {}, so that may not be the partition of its key",
                             options.topic, sources, options.into, placement.partitions));
   if (placement.spreads())
-    report.note(fmt::format("each of the {} partitions of {} reads these offsets, and keeps its own records",
-                            placement.partitions, options.into));
+    report.note(fmt::format(
+        "the source is read {} times, once for each partition of {}; each record is copied only once",
+        placement.partitions, options.into));
 }
 
 }  // namespace

@@ -108,10 +108,14 @@ Status finish_replay(Session& session, ReplayPlan& plan) {
     for (const auto& gap : part.gaps) missing += gap.until - gap.from;
     lost += std::max(skipped[part.partition], missing);
   }
+  const std::string unparsable = link.unparsable_text();
+  if (!unparsable.empty()) session.report.failure(link.name, unparsable + ". Such records are not copied");
   if (lost > 0) {
     session.report.failure(
         link.name,
         fmt::format("{} offsets are neither in the topic nor in the archive; all others are copied", lost));
+  } else if (!unparsable.empty() || plan.leaves_letters_out) {
+    session.report.note("the other records are copied");
   } else if (plan.is_complete) {
     session.report.note("all records are copied");
   } else {

@@ -3,6 +3,7 @@
 #include "common/activity_reports.h"
 #include "groups/group_lag.h"
 #include "groups/judge_lag.h"
+#include "topics/share_configs.h"
 #include "transactions/transactions.h"
 
 namespace tributary::ops {
@@ -10,6 +11,7 @@ namespace {
 
 struct WatchedGroup {
   int32_t coordinator;
+  std::string type;
   LagFacts facts;
 };
 using WatchedGroups = std::map<std::string, WatchedGroup>;
@@ -79,6 +81,15 @@ Status add_transactions(Cluster& cluster, WatchedGroups& groups) {
   return {};
 }
 
+void add_dead_letter_faults(Session& side, WatchedGroups& groups) {
+  std::vector<std::string> names;
+  for (const auto& [name, group] : groups) {
+    if (offset_kind_of(group.type) == OffsetKind::kShareStart) names.push_back(name);
+  }
+  for (auto& [name, fault] : find_dead_letter_faults(side, names))
+    groups.at(name).facts.dead_letter_fault = std::move(fault);
+}
+
 // The group may have gone on since its coordinator has measured.
 void drop_old_standstill(LagFacts& facts, const DescribedGroup& now) {
   if (!facts.progress || !facts.progress->standstill) return;
@@ -94,20 +105,22 @@ void drop_old_standstill(LagFacts& facts, const DescribedGroup& now) {
 void explain_lags(Session& session, std::vector<DescribedGroup>& groups) {
   WatchedGroups watched;
   for (const DescribedGroup& one : groups)
-    watched.insert({one.group.name, {one.group.coordinator, {one.group.state, one.total}}});
+    watched.insert({one.group.name, {one.group.coordinator, one.group.type, {one.group.state, one.total}}});
   Session side = side_session(session);
   (void)add_progress(side, watched);
   for (const DescribedGroup& one : groups) drop_old_standstill(watched.at(one.group.name).facts, one);
   (void)add_transactions(side.cluster(), watched);
+  add_dead_letter_faults(side, watched);
   for (DescribedGroup& one : groups) one.reason = judge_lag(watched.at(one.group.name).facts);
 }
 
 void explain_lags(Session& session, const std::vector<ListedGroup*>& groups) {
   WatchedGroups watched;
-  for (const ListedGroup* one : groups) watched.insert({one->name, {one->broker, {one->state}}});
+  for (const ListedGroup* one : groups) watched.insert({one->name, {one->broker, one->type, {one->state}}});
   Session side = side_session(session);
   (void)add_progress(side, watched);
   (void)add_transactions(side.cluster(), watched);
+  add_dead_letter_faults(side, watched);
   for (ListedGroup* one : groups) one->reason = judge_lag(watched.at(one->name).facts);
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/typed_time.h"
 #include "common/wording.h"
+#include "topics/share_configs.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
@@ -81,7 +82,9 @@ Result<SoughtGroup> find_idle_group(Session& session, const GroupSeekOptions& op
     return fail(Errc::kNotFound, fmt::format("group '{}': {}", group, describe(info.error, info.message)));
   }
   const bool exists = info.error == wire::ErrorCode::kNone;
-  const OffsetKind kind = options.share ? OffsetKind::kShareStart : offset_kind_of(info.type);
+  // Committed offsets would make it a consumer group, which its workers could not join.
+  const bool is_share = options.share || (!exists && has_share_configs(session, group));
+  const OffsetKind kind = is_share ? OffsetKind::kShareStart : offset_kind_of(info.type);
   if (exists && kind != offset_kind_of(info.type))
     return fail(
         Errc::kInvalidArgument,
@@ -148,7 +151,7 @@ std::vector<MovedOffset> plan(Session& session, const Spans& spans, const Target
 }
 
 // Setting the offsets of a new group is a use of this verb, but so is a slip in the name.
-std::string new_group_text(Session& session, const GroupSeekOptions& options) {
+std::string new_group_text(Session& session, const GroupSeekOptions& options, OffsetKind kind) {
   Session side;
   side.open(session.cluster().with_timeout(std::chrono::seconds(2)).options());
   std::vector<std::string> names;
@@ -157,7 +160,7 @@ std::string new_group_text(Session& session, const GroupSeekOptions& options) {
   std::erase(names, options.group);
   const auto similar = nearest(options.group, names);
   return printable(fmt::format(
-      "group '{}' {}{}", options.group,
+      "{}group '{}' {}{}", kind == OffsetKind::kShareStart ? "share " : "", options.group,
       options.dry_run ? "does not exist, and would be created" : "did not exist, and is created now",
       similar ? fmt::format("; did you mean '{}'?", *similar) : ""));
 }
@@ -185,9 +188,11 @@ void note_effects(Report& report, const GroupSeekOptions& options, const std::ve
     if (effect.skipped > 0)
       parts.push_back(fmt::format("skip {} that it has not read", number_of(effect.skipped, "record")));
     if (effect.again > 0) parts.push_back(fmt::format("read {} again", number_of(effect.again, "record")));
-    if (effect.before_first + effect.behind_first > 0)
-      parts.push_back(fmt::format("skip {} and read {} where it had no offset",
-                                  number_of(effect.before_first, "record"), effect.behind_first));
+    if (effect.before_first > 0)
+      parts.push_back(fmt::format("skip the first {} of partitions that are new to it",
+                                  number_of(effect.before_first, "record")));
+    if (effect.behind_first > 0)
+      parts.push_back(fmt::format("read {} for the first time", number_of(effect.behind_first, "record")));
     if (parts.empty()) parts.emplace_back("miss no record and get none twice");
     lines.push_back(fmt::format("topic {}: the group {} {}", topic, options.dry_run ? "would" : "will",
                                 fmt::join(parts, ", and ")));
@@ -229,7 +234,7 @@ Result<std::vector<MovedOffset>> group_seek(Session& session, const GroupSeekOpt
   }
   if (!group.exists && committed.empty() &&
       std::ranges::count(moves, wire::ErrorCode::kNone, &MovedOffset::error) > 0)
-    session.report.footnote(new_group_text(session, options));
+    session.report.footnote(new_group_text(session, options, group.kind));
   note_effects(session.report, options, moves, spans);
   if (group.exists && group.kind == OffsetKind::kShareStart && !moves.empty())
     session.report.footnote(

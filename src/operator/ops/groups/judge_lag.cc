@@ -98,6 +98,10 @@ LagReason judge_lag(const LagFacts& facts) {
   if (total.deleted_unread > 0)
     return {LagKind::kLost, fmt::format("It has lost up to {}: they were deleted before it read them.",
                                         number_of(*total.deleted_unread, "record"))};
+  if (!facts.dead_letter_fault.empty())
+    return {LagKind::kDeadLettersBlocked,
+            fmt::format("It cannot write dead letters, so it stops when a record fails: {}.",
+                        facts.dead_letter_fault)};
   if (!total.lag) return {LagKind::kUnknown, "Its lag is not known."};
   if (total.lag == 0) return {LagKind::kCaughtUp, "It has read everything."};
   // Some clients, such as Flink's, commit without joining their group.
@@ -124,10 +128,10 @@ LagReason judge_lag(const LagFacts& facts) {
 }
 
 Json to_json(const LagReason& reason) {
-  constexpr std::string_view kNames[] = {"unknown", "caught_up",  "keeps_up",    "catching_up", "steady",
-                                         "slow",    "no_members", "rebalancing", "unread",      "no_commits",
-                                         "stuck",   "held",       "lost"};
-  static_assert(std::size(kNames) == static_cast<size_t>(LagKind::kLost) + 1);
+  constexpr std::string_view kNames[] = {
+      "unknown",     "caught_up", "keeps_up",   "catching_up", "steady", "slow", "no_members",
+      "rebalancing", "unread",    "no_commits", "stuck",       "held",   "lost", "dead_letters_blocked"};
+  static_assert(std::size(kNames) == static_cast<size_t>(LagKind::kDeadLettersBlocked) + 1);
   Json place = nullptr;
   if (const auto& at = reason.place)
     place = {{"topic", at->partition.first},

@@ -16,6 +16,7 @@ struct LagFacts {
   std::optional<GroupLagTotal> total = {};              // if it was measured just now
   std::optional<reports::GroupProgress> progress = {};  // as its coordinator has last measured it
   std::optional<Transaction> transaction = {};          // an open one that begins at the standstill
+  std::string dead_letter_fault = {};                   // of a share group
 };
 
 // Returns whether the group has stood still for so long that a transaction there would be its reason.

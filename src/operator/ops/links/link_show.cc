@@ -1,3 +1,4 @@
+#include "common/wording.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
 
@@ -32,6 +33,17 @@ Status add_audits(Session& session, std::span<LinkStatus> links) {
 
 }  // namespace
 
+std::string LinkStatus::unparsable_text() const {
+  int64_t count = 0;
+  std::string example;
+  for (const LinkPartition& one : partitions) {
+    count += one.unparsable;
+    if (!one.unparsable_example.empty())
+      example = fmt::format(", such as the one in {}, {}", one.source_topic, one.unparsable_example);
+  }
+  return count == 0 ? "" : fmt::format("the filter could not read {}{}", number_of(count, "record"), example);
+}
+
 Json to_json(const LinkPartition& partition) {
   return {{"topic", partition.topic},
           {"partition", partition.partition},
@@ -47,7 +59,8 @@ Json to_json(const LinkPartition& partition) {
           {"lag_seconds", or_null(partition.lag_seconds)},
           {"kept", or_null(partition.kept)},
           {"dropped", or_null(partition.dropped)},
-          {"lost_offsets", partition.lost}};
+          {"lost_offsets", partition.lost},
+          {"unparsable", partition.unparsable}};
 }
 
 Json to_json(const LinkStatus& link) {
@@ -102,6 +115,9 @@ Result<LinkStatus> link_describe(Session& session, const LinkDescribeOptions& op
   TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, options.name, &unreached));
   if (unreached) session.report.end_early(*unreached);
   TRIBUTARY_TRY(add_audits(session, {&link, 1}));
+  if (const std::string text = link.unparsable_text(); !text.empty())
+    session.report.footnote(text +
+                            ". Unless the flow's 'unparsable' says otherwise, such records are dropped");
   return link;
 }
 

@@ -7,10 +7,13 @@ namespace tributary::ops {
 
 inline constexpr std::string_view kShareLetterHeader = "__dlq.errors.topic";
 // In the language of filters, for records with that header.
-inline constexpr std::string_view kIsBareLetter = "not key exists and not value exists";
+inline constexpr std::string_view kIsBareLetter =
+    R"(not value exists and (not key exists or header("__dlq.errors.key.added") exists) and )"
+    R"(not header("__dlq.errors.record.empty") exists)";
 inline constexpr std::string_view kWhyLettersAreBare =
-    "a share group copies these only with errors.deadletterqueue.copy.record.enable=true. The headers name "
-    "the "
-    "topic, partition and offset of the original";
+    "a share group copies these only with errors.deadletterqueue.copy.record.enable=true, and only if they "
+    "fit the "
+    "max.message.bytes of the dead letter topic. The headers name the topic, partition and offset of the "
+    "original";
 
 }  // namespace tributary::ops

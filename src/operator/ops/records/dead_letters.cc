@@ -7,6 +7,7 @@
 #include "records/bare_letters.h"
 #include "tributary/base/text.h"
 #include "tributary/link/placement.h"
+#include "tributary/wire/letter_headers.h"
 
 namespace tributary::ops {
 namespace {
@@ -52,6 +53,8 @@ class HeaderProbe {
     return std::string(whole.substr(0, cut));
   }
 
+  bool has(std::string_view name) const { return std::ranges::count(headers_, name, &wire::Header::key) > 0; }
+
   void require(const std::string& condition) { filter += (filter.empty() ? "" : " and ") + condition; }
 
   std::string filter;
@@ -71,7 +74,8 @@ DeadLetterGroup group_of(const wire::RecordView& record) {
       if (!reason && !name.empty()) reason = probe.look_for(name);
     }
     if (convention.topic == kShareLetterHeader) {
-      is_bare = !record.key && !record.value;
+      is_bare = !record.value && (!record.key || probe.has(wire::kAddedKeyHeader)) &&
+                !probe.has(wire::kEmptyRecordHeader);
       probe.require(fmt::format("{}({})", is_bare ? "" : "not ", kIsBareLetter));
     }
     break;

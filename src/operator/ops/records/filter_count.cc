@@ -20,8 +20,10 @@ Result<FilterCount> count_kept(Session& session, const BatchRange& range, const 
   const auto add = [&](const wire::BatchView& batch) -> Status {
     if (batch.is_control()) return {};
     TRIBUTARY_TRY(selector.select(batch, selection));
+    if (count.kept == 0 && !selector.kept().empty())
+      count.first_kept = batch.base_offset() + selector.kept().front().offset_delta;
     count.kept += selector.kept().size();
-    count.unparsable += selector.unparsable();
+    count.unparsable.add(selector.unparsable());
     return {};
   };
   TRIBUTARY_ASSIGN(count.end, read_batches(session.cluster(), range, add));

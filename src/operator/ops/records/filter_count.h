@@ -9,8 +9,9 @@ namespace tributary::ops {
 
 struct FilterCount {
   uint64_t kept = 0;
-  uint64_t unparsable = 0;  // not kept: the filter needs the fields of their values, and cannot read them
-  Offset end = 0;           // below the end of the range if a transaction is open there
+  Offset first_kept = -1;
+  link::UnparsableRecords unparsable = {};  // they are not kept
+  Offset end = 0;                           // below the end of the range if a transaction is open there
 };
 
 Result<FilterCount> count_kept(Session& session, const BatchRange& range, const link::Filter& filter,

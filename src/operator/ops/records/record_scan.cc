@@ -84,7 +84,7 @@ SearchResult RecordScan::run(const ScanSource& source) {
     result.counts.records += part.counts.records;
     result.counts.bytes += part.counts.bytes;
     result.counts.matched += part.counts.matched;
-    result.counts.unparsable += part.counts.unparsable;
+    result.counts.unparsable.add(part.counts.unparsable);
   }
   if (std::ranges::any_of(parts_, [](const Part& part) { return part.range.from < part.range.until; })) {
     const bool only_failed_are_left = has_failed && std::ranges::all_of(parts_, [](const Part& part) {
@@ -154,11 +154,10 @@ Status RecordScan::scan_batch(Part& part, const wire::BatchView& batch, Offset f
   for (const wire::RecordView& view : views_) {
     const Offset offset = batch.base_offset() + view.offset_delta;
     const TimestampMs timestamp = wire::timestamp_of(batch, view);
-    const link::Verdict verdict =
-        !times_.contains(timestamp) ? link::Verdict::kDrop
-        : filter_ == nullptr
-            ? link::Verdict::kKeep
-            : filter_->evaluate({&view, timestamp, part.range.partition, offset, plain, schemas_}, scratch_);
+    const link::FilteredRecord filtered{&view, timestamp, part.range.partition, offset, plain, schemas_};
+    const link::Verdict verdict = !times_.contains(timestamp) ? link::Verdict::kDrop
+                                  : filter_ == nullptr        ? link::Verdict::kKeep
+                                                              : filter_->evaluate(filtered, scratch_);
     if (verdict == link::Verdict::kUndecided) return tl::unexpected(scratch_.why_undecided());
     if (verdict == link::Verdict::kKeep && !take(part, view, offset, timestamp)) {
       stand_at(part, offset, timestamp);
@@ -167,7 +166,7 @@ Status RecordScan::scan_batch(Part& part, const wire::BatchView& batch, Offset f
     ++part.counts.records;
     part.counts.bytes += static_cast<uint64_t>(view.size);
     part.counts.matched += verdict == link::Verdict::kKeep;
-    part.counts.unparsable += verdict == link::Verdict::kUnparsable;
+    if (verdict == link::Verdict::kUnparsable) part.counts.unparsable.add(filtered);
     part.range.time = timestamp;
     (options_.newest_first ? part.range.until : part.range.from) =
         options_.newest_first ? offset : offset + 1;

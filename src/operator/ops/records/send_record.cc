@@ -7,6 +7,7 @@
 #include "tributary/link/placement.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/topics.h"
+#include "tributary/wire/letter_headers.h"
 #include "tributary/wire/messages/produce.h"
 #include "tributary/wire/record_batch.h"
 
@@ -28,6 +29,7 @@ std::vector<wire::Header> headers_of(const SendOptions& options) {
 
 bool sends_bare_letter_back(const SendOptions& options) {
   return !options.key && !options.value &&
+         std::ranges::count(headers_of(options), wire::kEmptyRecordHeader, &wire::Header::key) == 0 &&
          std::ranges::any_of(headers_of(options), [&](const wire::Header& header) {
            return header.key == kShareLetterHeader && header.value && as_text(*header.value) == options.topic;
          });

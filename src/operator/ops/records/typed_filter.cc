@@ -195,7 +195,7 @@ class ConditionWriter {
       return name + take_list(name == "sample" ? "" : "key");
     }
     std::string word = take();
-    if (is_among(word, {"key", "value", "timestamp", "partition"}) || is_numeral(word)) return word;
+    if (is_among(word, {"key", "value", "timestamp", "partition", "offset"}) || is_numeral(word)) return word;
     return as_record_field(without_quotes(word)).value_or(word);
   }
 
@@ -207,12 +207,13 @@ class ConditionWriter {
     if (test == "exists" || at_ >= parts_.size() || is_comparator(parts_[at_]))
       return fmt::format("{} {}", left, test);
     if (test == "in") return with(take_list(left));
-    if (test == "contains")
-      return fmt::format("{} =~ {}", left,
-                         filter_string("(?i)" + re2::RE2::QuoteMeta(without_quotes(take()))));
-    if (test == "=~" || test == "starts_with") return with(as_filter_string(take()));
+    if (is_among(test, {"contains", "=~", "starts_with"})) return with(as_filter_string(take()));
     if (is_call_at(at_)) return with(take_field());
     const std::string word = take();
+    // Records that come from CSV have their numbers in strings.
+    if (test != "==" && test != "!=" && is_numeral(word) &&
+        (left.starts_with("json(") || is_text_field(left)))
+      return fmt::format("number({}) {} {}", left, test, word);
     if (test != "==" && test != "!=") return with(constant_for(left, word));
     if (to_lower(word) == "null") return fmt::format("{}{} exists", test == "==" ? "not " : "", left);
     // Ids are numbers in some records and strings in others.
@@ -230,10 +231,13 @@ class ConditionWriter {
     return list;
   }
 
+  static bool is_text_field(const std::string& field) {
+    return field == "key" || field == "value" || field.starts_with("header(");
+  }
+
   static std::string constant_for(const std::string& left, const std::string& word) {
-    const bool is_text = left == "key" || left == "value" || left.starts_with("header(");
     const bool is_bare = is_numeral(word) || is_among(word, {"true", "false", "True", "False"});
-    return !is_text && is_bare ? to_lower(word) : as_filter_string(word);
+    return !is_text_field(left) && is_bare ? to_lower(word) : as_filter_string(word);
   }
 
   const std::string_view typed_;

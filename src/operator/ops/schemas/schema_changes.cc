@@ -5,15 +5,34 @@
 namespace tributary::ops {
 namespace {
 
+// Avro and Protobuf may both begin with comments.
+std::string_view without_comments(std::string_view text) {
+  for (text = trim(text); text.starts_with("//") || text.starts_with("/*"); text = trim(text)) {
+    const std::string_view end = text[1] == '/' ? "\n" : "*/";
+    const size_t at = text.find(end, 2);
+    text.remove_prefix(at == std::string_view::npos ? text.size() : at + end.size());
+  }
+  return text;
+}
+
+bool is_json_schema(const nlohmann::json& json, size_t depth = 0) {
+  constexpr const char* kKeywords[] = {"$schema",     "$id",         "$ref",        "title",
+                                       "description", "enum",        "const",       "format",
+                                       "pattern",     "minLength",   "maxLength",   "minItems",
+                                       "maxItems",    "uniqueItems", "prefixItems", "properties"};
+  if (!json.is_object() || depth == schema::kDeepestSchema) return false;
+  const std::string type = text_member(json, "type");
+  if (type == "record" || type == "enum" || type == "fixed" || type == "map") return json.contains("$schema");
+  if (type.empty() || type == "object" || type == "number" || type == "integer") return true;
+  return std::ranges::any_of(kKeywords, [&](const char* keyword) { return json.contains(keyword); }) ||
+         (type == "array" && (!json.contains("items") || is_json_schema(json["items"], depth + 1)));
+}
+
 // What could be both Avro and JSON Schema, such as {"type": "string"}, is Avro, as in the API.
 schema::Type type_of_text(std::string_view text) {
-  text = trim(text);
+  text = without_comments(text);
   if (text.find_first_of("{[\"") != 0) return schema::Type::kProtobuf;
-  const nlohmann::json json = read_json(text);
-  const std::string type = text_member(json, "type");
-  const bool is_json_schema = json.is_object() && (json.contains("$schema") || type.empty() ||
-                                                   type == "object" || type == "number" || type == "integer");
-  return is_json_schema ? schema::Type::kJson : schema::Type::kAvro;
+  return is_json_schema(read_json(text)) ? schema::Type::kJson : schema::Type::kAvro;
 }
 
 template <typename Options>

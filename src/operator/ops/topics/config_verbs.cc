@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "cluster/brokers.h"
+#include "topics/share_configs.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/control/share_settings.h"
 
 namespace tributary::ops {
 namespace {
@@ -70,6 +72,16 @@ std::vector<ResourceConfigs> by_resource(const std::vector<ConfigResource>& reso
   return listed;
 }
 
+// The brokers accept such a name, as Kafka does, because the topic may be created later.
+void warn_of_dead_letter_topic(Session& session, const std::vector<ConfigChange>& changes) {
+  for (const ConfigChange& one : changes) {
+    if (one.name != control::kDeadLetterTopicSetting || one.value.empty()) continue;
+    if (const std::string fault = find_dead_letter_fault(session, one.value); !fault.empty())
+      session.report.footnote(
+          "warning: the group cannot write dead letters yet, and stops when a record fails: " + fault);
+  }
+}
+
 Result<std::vector<ConfigOutcome>> change(Session& session, const ConfigChangeOptions& options,
                                           const std::vector<ConfigChange>& changes) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
@@ -77,6 +89,7 @@ Result<std::vector<ConfigOutcome>> change(Session& session, const ConfigChangeOp
   auto outcomes =
       alter_configs(session, resources, changes, options.dry_run ? Commitment::kDryRun : Commitment::kReally);
   if (!outcomes) return tl::unexpected(explain_absent_broker(session.cluster(), resources, outcomes.error()));
+  if (!session.report.failed()) warn_of_dead_letter_topic(session, changes);
   return outcomes;
 }
 

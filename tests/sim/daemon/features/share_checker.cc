@@ -3,10 +3,12 @@
 namespace tributary::sim::daemon {
 
 void ShareChecker::sending(const Call& call) {
+  if (!call.fetched.empty()) unanswered_.insert(call.sent_at);
   for (const auto& [partition, types] : call.acks) {
     for (const auto& [offset, type] : types) {
       Course& course = courses_.at({partition, offset});
       if (type == AckType::kAccept) ++course.accepts;
+      if (type == AckType::kReject) course.is_rejected = true;
       if (type != AckType::kRenew && course.held && course.held->session == call.session) course.held.reset();
     }
   }
@@ -19,6 +21,34 @@ void ShareChecker::answered(const Call& call, const ShareAnswer& answer) {
     found("doubled", "{}", overtaken->second.second);
   for (const auto& [partition, types] : call.acks) acknowledged(call, partition, answer.ack_error(partition));
   for (const Delivery& delivery : answer.deliveries) delivered(call, delivery);
+  if (call.fetched.empty() || answer.error != ErrorCode::kNone) return;
+  unanswered_.erase(unanswered_.find(call.sent_at));
+  check_fairness(call, answer);
+}
+
+bool ShareChecker::may_have_missed_deliveries(Nanos since) const {
+  return unanswered_.lower_bound(since - kMinute) != unanswered_.end();
+}
+
+// A last attempt comes alone, and a partition with a backlog gets its turn.
+void ShareChecker::check_fairness(const Call& call, const ShareAnswer& answer) {
+  const auto records =
+      std::ranges::count_if(answer.deliveries, [](const Delivery& one) { return one.record.has_value(); });
+  for (const Delivery& one : answer.deliveries) {
+    if (one.count == delivery_limit && records > 1)
+      found("skipped", "the last attempt of offset {} of {} comes with other records", one.offset,
+            one.partition);
+    backlogs_.erase(one.partition);
+  }
+  for (auto& [partition, backlog] : backlogs_) {
+    if (records == 0 || backlog.broker != call.broker || !call.fetched.contains(partition) ||
+        answer.fetch_errors.contains(partition))
+      continue;
+    if (++backlog.passed_over[call.session] > 2 * call.fetched.size() + 10 &&
+        !may_have_missed_deliveries(backlog.since))
+      found("stalled", "{} starves: a member has got only other partitions in {} fetches", partition,
+            backlog.passed_over[call.session]);
+  }
 }
 
 void ShareChecker::acknowledged(const Call& call, const Partition& partition, ErrorCode error) {
@@ -28,6 +58,10 @@ void ShareChecker::acknowledged(const Call& call, const Partition& partition, Er
     if (error != ErrorCode::kNone) continue;
     if (type == AckType::kAccept && !course.accepted)
       course.accepted = {call.session, call.broker, call.leader_epochs.at(partition), os::now()};
+    if (type == AckType::kAccept && os::now() < course.delivered_at + kLock) course.has_failed = false;
+    if (type == AckType::kRelease && course.count < delivery_limit && !course.held && !course.accepted &&
+        !course.is_rejected && course.delivered_at < call.sent_at && course.accepts == 0)
+      backlogs_.try_emplace(partition, Backlog{call.broker, os::now()});
     if (type == AckType::kRenew && course.held && course.held->session == call.session)
       course.held->time = call.sent_at;
   }
@@ -52,11 +86,19 @@ void ShareChecker::delivered(const Call& call, const Delivery& delivery) {
     overtaken_.try_emplace(held->session, os::now(), what + " comes while a member holds it");
   course.held = now;
   course.count = count;
+  course.delivered_at = call.sent_at;
+  course.has_failed |= count == delivery_limit;
 }
 
 // The letter of a record that the log no longer has is empty.
 void ShareChecker::add_dead_letter(const Seen& letter) {
-  if (letter.id != UINT64_MAX) dead_letters_.insert(ledger_.recognize("a dead letter", letter).id);
+  if (letter.id == UINT64_MAX) return;
+  const Record& record = ledger_.recognize("a dead letter", letter);
+  dead_letters_.insert(record.id);
+  const auto known = courses_.find({record.partition, record.offset});
+  const Course course = known != courses_.end() ? known->second : Course();
+  if (!course.is_rejected && !course.has_failed && !may_have_missed_deliveries(course.delivered_at))
+    found("skipped", "offset {} of {} is a dead letter, but has not failed", record.offset, record.partition);
 }
 
 Complaint ShareChecker::check_finished(const Ends& ends) const {

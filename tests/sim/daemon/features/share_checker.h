@@ -18,6 +18,7 @@ class ShareChecker {
     int32_t broker = -1;
     std::map<Partition, int32_t> leader_epochs;  // as far as the member knows
     Acks acks;
+    std::set<Partition> fetched;
     Nanos sent_at = os::now();
   };
   uint64_t new_session() { return ++sessions_; }
@@ -40,13 +41,27 @@ class ShareChecker {
     std::optional<Event> held, accepted;
     int count = 0;
     int accepts = 0;  // that may have taken effect
+    Nanos delivered_at = 0;
+    bool is_rejected = false;
+    bool has_failed = false;  // its last attempt was not accepted in time
+  };
+  // A partition with a record that a member has released, so that it can be delivered at once.
+  struct Backlog {
+    int32_t broker = -1;
+    Nanos since = 0;
+    std::map<uint64_t, size_t> passed_over =
+        {};  // by session: fetches that have brought only other partitions
   };
   void acknowledged(const Call& call, const Partition& partition, ErrorCode error);
   void delivered(const Call& call, const Delivery& delivery);
+  void check_fairness(const Call& call, const ShareAnswer& answer);
+  bool may_have_missed_deliveries(Nanos since) const;
 
   Ledger& ledger_;
   uint64_t sessions_ = 0;
   std::map<std::pair<Partition, Offset>, Course> courses_;
+  std::map<Partition, Backlog> backlogs_;
+  std::multiset<Nanos> unanswered_;  // when fetches were sent that may have acquired records unseen
   std::set<uint64_t> dead_letters_;  // ids of records
   // By session. Another one has got its record, which is right only if it had ended.
   std::map<uint64_t, std::pair<Nanos, std::string>> overtaken_;

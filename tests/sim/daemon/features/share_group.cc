@@ -68,7 +68,8 @@ class ShareWorker {
     const bool closes = partitions.empty() || dice_.one_in(200);
     const bool only_acknowledges = !visit.held.empty() && dice_.one_in(4);
     const ShareChecker::Call call{visit.number, broker, leader_epochs_,
-                                  decide(visit.held, !closes && dice_.one_in(10))};
+                                  decide(visit.held, !closes && dice_.one_in(10)),
+                                  closes || only_acknowledges ? std::set<Partition>() : partitions};
     checker_.sending(call);
     const ShareAnswer answer = closes              ? visit.session.close(call.acks)
                                : only_acknowledges ? visit.session.acknowledge(call.acks)

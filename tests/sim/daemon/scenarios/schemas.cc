@@ -1,4 +1,6 @@
 // The schema registry in a cluster, and between regions.
+#include <fstream>
+
 #include "os/network.h"
 #include "scenarios/archived.h"
 #include "scenarios/platform.h"
@@ -215,6 +217,88 @@ void records_wait_for_their_schema(Site& site) {
   EXPECT(number_of_schema(site, 6, second, "eu.orders-value") == 2);
 }
 
+void records_wait_for_their_schema_on_a_second_link(Site& site) {
+  site.settings["schema.registry.listen"] = "0.0.0.0:8081";
+  for (const int node : {1, 4, 7}) site.start_alone(node);
+  const Operator hub = site.via(4), last = site.via(7);
+  const auto send = [&](int number) {
+    const int id = register_schema(site, 1, "bids-value", number);
+    EXPECT(produce_value(site, 1, "bids", value_with_schema(id, "win")) == ErrorCode::kNone);
+    return id;
+  };
+  site.via(1).tool("topic create bids");
+  const int first = send(1);
+  hub.tool("link create eu --source {} --topic bids", site.address(1));
+  std::ofstream("link.json") << fmt::format(
+      R"({{"bootstrap": "{}", "flows": [{{"topics": "bids"}}, {{"topics": "_schemas[.].*", "mode": "gather"}}]}})",
+      site.address(4));
+  last.tool("link create hub --file link.json");
+  EVENTUALLY(last.attempt("topic describe bids") && schema_ids_in(last, "bids") == Ids{first});
+  EXPECT(number_of_schema(site, 7, first, "bids-value") == 1);
+  last.tool("config set --topic _schemas.eu max.message.bytes=100");
+  const int second = send(2);
+  EVENTUALLY(has(last.attempt("link describe hub").output, fmt::format("waiting for the schema {}", second)));
+  EXPECT(schema_ids_in(last, "bids") == Ids{first});
+}
+
+void restored_topic_owns_its_subject(Site& site) {
+  site.settings["schema.registry.listen"] = "0.0.0.0:8081";
+  use_bucket(site, "bids");
+  site.start_alone();
+  site.tool("topic create bids");
+  const int id = register_schema(site, 1, "bids-value", 1);
+  EXPECT(produce_value(site, 1, "bids", value_with_schema(id, "win")) == ErrorCode::kNone);
+  EVENTUALLY(!stored_segments("bids").empty());
+  site.tool("restore bids --into old-bids --wait");
+  EVENTUALLY(call_registry(site, 1, "GET", "/subjects/old-bids-value/versions") == Json({1}));
+  EXPECT(register_schema(site, 1, "old-bids-value", 1) == id);
+}
+
+void replay_compares_keys_by_their_schema(Site& site) {
+  site.settings["schema.registry.listen"] = "0.0.0.0:8081";
+  site.start_alone();
+  site.tool("topic create orders");
+  EXPECT(
+      call_registry(site, 1, "POST", "/subjects/orders-key/versions", {{"schema", R"("string")"}}).at("id") ==
+      1);
+  wire::BatchBuilder batch({});
+  for (const std::string region : {"eu-1", "us-1"})
+    batch.append(wall_ms(), as_bytes(value_with_schema(1, region)), as_bytes(region));
+  EXPECT(produce_at_leader(site.cluster, {"orders", 0}, batch.build()).error == ErrorCode::kNone);
+  site.tool(R"(replay orders --into again --filter 'key == "eu-1"' --wait)");
+  site.expect_records("again", {"eu-1"});
+}
+
+// The producers go on in the centre, register a version there, and come back.
+void subjects_follow_a_failover_and_back(Site& site) {
+  site.settings["schema.registry.listen"] = "0.0.0.0:8081";
+  site[1].settings["schema.registry.id.range"] = "1";
+  site[4].settings["schema.registry.id.range"] = "2";
+  site.start_alone(1);
+  site.start_alone(4);
+  const Operator region = site.via(1), centre = site.via(4);
+  const auto is_promoted = [](const Operator& cluster, const char* link) {
+    return has(cluster.attempt("link describe {}", link).output, "promoted");
+  };
+  region.tool("topic create bids -c schema.validation.value=registered");
+  const int first = register_schema(site, 1, "bids-value", 1);
+  EXPECT(produce_value(site, 1, "bids", value_with_schema(first, "win")) == ErrorCode::kNone);
+  centre.tool("link create eu --source {} --topic bids", site.address(1));
+  EVENTUALLY(centre.attempt("topic describe bids") && schema_ids_in(centre, "bids") == Ids{first});
+  centre.tool("link failover eu");
+  EVENTUALLY(is_promoted(centre, "eu"));
+  EXPECT(produce_value(site, 4, "bids", "no schema") == ErrorCode::kInvalidRecord);
+  const int second = register_schema(site, 4, "bids-value", 2);
+  EXPECT(produce_value(site, 4, "bids", value_with_schema(second, "win")) == ErrorCode::kNone);
+  region.tool("link create centre --source {} --topic bids", site.address(4));
+  EVENTUALLY(region.attempt("link failback centre"));
+  EVENTUALLY(schema_ids_in(region, "bids") == Ids{first, second});
+  region.tool("link promote centre");
+  EVENTUALLY(is_promoted(region, "centre"));
+  EVENTUALLY(call_registry(site, 1, "GET", "/subjects/bids-value/versions") == Json({1, 2}));
+  EXPECT(call_registry(site, 1, "GET", "/subjects/bids-value/versions/2").at("id") == second);
+}
+
 void link_that_may_only_describe_the_schemas_copies_the_records(Site& site) {
   site[7].settings.insert(
       {{"schema.registry.listen", ""},
@@ -272,17 +356,18 @@ void recovered_region_gives_no_id_twice(Site& site) {
   EXPECT(number_of_schema(site, 4, second) == 2);
 }
 
-const Subject kSubject("schemas",
-                       {SCENARIO(writers_on_all_brokers_with_kills), SCENARIO(deletion_is_seen_everywhere),
-                        SCENARIO(topic_is_protected_and_may_have_foreign_records),
-                        SCENARIO(known_ids_are_served_without_the_topic), SCENARIO(topic_demands_a_schema),
-                        SCENARIO(no_registry_no_demand), SCENARIO(regions_register_while_cut_off),
-                        SCENARIO(filter_asks_the_source),
-                        SCENARIO(pattern_for_all_topics_spares_the_own_schemas),
-                        SCENARIO(described_schemas_are_applied), SCENARIO(records_wait_for_their_schema),
-                        SCENARIO(link_that_may_only_describe_the_schemas_copies_the_records),
-                        SCENARIO(link_does_not_wait_for_the_own_schemas),
-                        SCENARIO(recovered_region_gives_no_id_twice)});
+const Subject kSubject(
+    "schemas",
+    {SCENARIO(writers_on_all_brokers_with_kills), SCENARIO(deletion_is_seen_everywhere),
+     SCENARIO(topic_is_protected_and_may_have_foreign_records),
+     SCENARIO(known_ids_are_served_without_the_topic), SCENARIO(topic_demands_a_schema),
+     SCENARIO(no_registry_no_demand), SCENARIO(regions_register_while_cut_off),
+     SCENARIO(filter_asks_the_source), SCENARIO(pattern_for_all_topics_spares_the_own_schemas),
+     SCENARIO(described_schemas_are_applied), SCENARIO(records_wait_for_their_schema),
+     SCENARIO(link_that_may_only_describe_the_schemas_copies_the_records),
+     SCENARIO(records_wait_for_their_schema_on_a_second_link), SCENARIO(restored_topic_owns_its_subject),
+     SCENARIO(replay_compares_keys_by_their_schema), SCENARIO(subjects_follow_a_failover_and_back),
+     SCENARIO(link_does_not_wait_for_the_own_schemas), SCENARIO(recovered_region_gives_no_id_twice)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::schemas

@@ -79,13 +79,24 @@ void start_with_letters(Site& site) {
 }
 
 void send_letters_back(const Operator& site) {
-  says(site.attempt("replay dlq.jobs --into jobs --wait"), 0, {"without key and value are left out"});
+  says(site.attempt("replay dlq.jobs --into jobs --wait"), 1,
+       {"1 dead letter without key and value cannot be sent back"});
   site.expect_records("jobs", {"whole"});
 }
 
 void bare_letters_are_not_sent_back(Site& site) {
   start_with_letters(site);
   send_letters_back(site);
+}
+
+void unreadable_records_fail_a_replay(Site& site) {
+  site.start_alone();
+  site.tool("topic create payments");
+  const std::string large = R"({"failed":true,"amount":25000000000000000000})";
+  site.produce("payments", {large, "no JSON", R"({"failed":false})"});
+  says(site.attempt(R"(replay payments --into again --filter 'json("/failed")' --wait)"), 1,
+       {"could not read 1 record", "partition 0, offset 1"});
+  site.expect_records("again", {large});
 }
 
 void letters_whose_configs_are_hidden(Site& site) {
@@ -325,6 +336,7 @@ void centre_is_recovered(Site& site) {
 
 const Subject kSubject("share-offsets",
                        {SCENARIO(verbs_and_lag), SCENARIO(bare_letters_are_not_sent_back),
+                        SCENARIO(unreadable_records_fail_a_replay),
                         SCENARIO(letters_whose_configs_are_hidden), SCENARIO(mirror_of_letters),
                         SCENARIO(link_into_a_cluster), SCENARIO(gathering_translates),
                         SCENARIO(group_with_members_is_left_alone), SCENARIO(failover_and_back),

@@ -82,6 +82,7 @@ export const tests = {
   async "exports the columns as CSV, in which no text is a formula"({ cluster, open }) {
     await cluster.createTopic("sheet");
     await cluster.produce("sheet", ['{"a":"=1+1","b":-9223372036854775807}', '{"a":"x,\\"y"}', "no JSON"]);
+    await cluster.produce("sheet", ['{"a":[1.10],"b":99999999999999.99}']);
     const page = await open(cluster.url("topics/sheet/records?order=oldest&columns=a,b"));
     await press(page, "Export");
     await field(page, "Format").selectOption("CSV");
@@ -98,6 +99,7 @@ export const tests = {
         `"0","0",,"'=1+1","-9223372036854775807"`,
         '"0","1",,"x,""y",',
         '"0","2",,,',
+        '"0","3",,"[1.10]","99999999999999.99"',
       ],
     );
   },
@@ -188,7 +190,7 @@ export const tests = {
     await search(page, { Filter: "de" });
     await shows(progress(page), "Done", 'Read as contains("de")');
     await search(page, { Filter: "country = DE AND n < 25" });
-    await shows(progress(page), "Done", 'Read as json("/country") == "DE" and json("/n") < 25');
+    await shows(progress(page), "Done", 'Read as json("/country") == "DE" and number(json("/n")) < 25');
     await listsOffsets(page, [20, 10, 0]);
   },
 

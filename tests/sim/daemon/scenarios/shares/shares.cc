@@ -224,8 +224,12 @@ void cold_reads_are_not_all_kept(Site& site) {
 
 void dead_letter_topic_is_missing(Site& site) {
   start(site);
-  create_jobs(site, kLetters);
+  create_jobs(site);
+  says(site.attempt("config set --group workers {}", kLetters), 0, {"topic dlq.jobs does not exist"});
+  says(site.attempt("config set --group workers errors.deadletterqueue.topic.name=dlq/jobs"), 1,
+       {"INVALID_CONFIG"});
   Worker worker(site);
+  EXPECT(has(site.tool("group describe workers"), "cannot write dead letters"));
   EXPECT(worker.take() == "0-9" && worker.reject(0, 2) && worker.accept(3, 9));
   EVENTUALLY(letters_are_blocked(site, "topic dlq.jobs does not exist"));
   EXPECT(has(site.cluster.http(site[1], "/metrics").output, R"(kind="dead_letters_blocked")") &&
@@ -261,25 +265,32 @@ void dead_letter_is_too_large(Site& site) {
   site.tool("topic alter-config dlq.jobs --set max.message.bytes=1000");
   site.place("jobs", {1, 2, 3});
   site.place("dlq.jobs", {2, 3, 1});
-  write_batch(site, {10, 11, 2000});
-  write_batch(site, {11, 20});
+  std::string noise;
+  while (noise.size() < 4000) noise += std::to_string(os::chance().next());
+  const std::string repetitive(4000, 'x');
+  site.produce("jobs", {noise, repetitive});
+  write_batch(site, {12, 20});
   worker.session.reset();
   EXPECT(worker.take() == "10-19" && worker.reject(10, 19));
-  Words letters = Range{11, 20};
-  letters.insert(letters.begin(), {"0", ""});
+  Words letters = Range{12, 20};
+  letters.insert(letters.begin(), {"0", "", repetitive});
   site.expect_records("dlq.jobs", letters);
+  says(site.attempt("replay dlq.jobs --into again --wait"), 1,
+       {"1 dead letter without key and value", "partition 0, offset 1"});
 }
 
+// The jobs have no keys, so their letters get some. A replay takes them away again.
 void dead_letter_topic_is_compacted(Site& site) {
   start(site);
   create_jobs(site, kLetters);
   site.tool("topic create dlq.jobs -c {} -c cleanup.policy=compact", kTakesLetters);
   Worker worker(site);
   EXPECT(worker.take() == "0-9" && worker.reject(0, 9));
-  EVENTUALLY(letters_are_blocked(site, "INVALID_RECORD"));
-  site.tool("topic alter-config dlq.jobs --set cleanup.policy=delete");
   EVENTUALLY(worker.start() == 10);
   site.expect_records("dlq.jobs", Range{0, 10});
+  site.tool("replay dlq.jobs --into again --keep-timestamps --wait");
+  site.expect_records("again", Range{0, 10});
+  EXPECT(has(site.tool("consume again -n 1 --output json"), R"("key":null)"));
 }
 
 void dead_letter_topic_demands_a_schema(Site& site) {

@@ -1,0 +1,23 @@
+// Makes the subjects of a promoted or restored topic this cluster's own: their versions with ids and GUIDs,
+// the subjects that these refer to, and their settings. A record in _schemas then notes that it was done, so
+// a subject that is deleted later does not come back. Pure functions.
+#pragma once
+#include "tributary/schema/store.h"
+
+namespace tributary::schema {
+
+struct Promotion {
+  std::string link;  // whose context has the subjects; empty: the default context
+  // The topic's names there and here. Both are empty for the subjects that are named after no topic.
+  std::string source, topic;
+  std::string token = {};  // differs if the topic is promoted again
+
+  std::string name() const { return link + '/' + topic; }
+  bool operator==(const Promotion&) const = default;
+};
+
+// Returns the next records to append, or none if the adoption is complete. A subject is left out if another
+// cluster has given one of its ids to another schema. If that is a topic's subject, the topic is left out.
+std::vector<Record> adopt(const Promotion& promotion, const Store& store);
+
+}  // namespace tributary::schema
