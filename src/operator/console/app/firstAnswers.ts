@@ -1,4 +1,5 @@
 // Sends the requests of the first view while the rest of the script still has to run, so it imports no view.
+import { LATE_WITH_MEMBERS, LATE_WITHOUT_MEMBERS } from "../api/lateGroups";
 import { loadEarly } from "../api/resource";
 import { currentRoute } from "./route";
 
@@ -11,7 +12,8 @@ const OF_OVERVIEW = [
   "v1/archive",
   "v1/cluster",
   "v1/topics?limit=1",
-  "v1/groups?sort=lag_seconds&descending=true&limit=5&activity=true",
+  LATE_WITH_MEMBERS,
+  LATE_WITHOUT_MEMBERS,
 ];
 
 const paths = currentRoute().path.length === 0 ? [...OF_SIDEBAR, ...OF_OVERVIEW] : OF_SIDEBAR;

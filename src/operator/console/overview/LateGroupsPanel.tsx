@@ -1,5 +1,5 @@
-import { withQuery } from "../api/client";
 import { Page } from "../api/cluster";
+import { LATE_WITH_MEMBERS, LATE_WITHOUT_MEMBERS, MOST_LATE_GROUPS } from "../api/lateGroups";
 import { useResource } from "../api/resource";
 import { GroupRow } from "../api/schema";
 import { href } from "../app/route";
@@ -18,12 +18,8 @@ const COLUMNS: Column<GroupRow>[] = [
   { title: "Progress", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
 ];
 
-const MOST_SHOWN = 5;
-const STATES_WITH_MEMBERS = "Stable,PreparingRebalance,CompletingRebalance,Assigning,Reconciling,NotReady";
-
-function useLateGroups(state: string) {
-  const query = { ...WORST_FIRST, limit: MOST_SHOWN, activity: true, state };
-  const groups = useResource<Page<GroupRow>>(withQuery("v1/groups", query), 10_000);
+function useLateGroups(path: string) {
+  const groups = useResource<Page<GroupRow>>(path, 10_000);
   const late = groups.data?.items.filter(
     ({ activity, reason }) => activity?.lag !== 0 && activity && reason && !isFine(reason),
   );
@@ -35,10 +31,10 @@ function useLateGroups(state: string) {
  * furthest behind. It is left out while all keep up.
  */
 export function LateGroupsPanel() {
-  const { groups, late: live } = useLateGroups(STATES_WITH_MEMBERS);
-  const { late: empty } = useLateGroups("Empty");
+  const { groups, late: live } = useLateGroups(LATE_WITH_MEMBERS);
+  const { late: empty } = useLateGroups(LATE_WITHOUT_MEMBERS);
   const others = empty.filter(({ group }) => !live.some((one) => one.group === group));
-  const late = [...live, ...others].slice(0, MOST_SHOWN);
+  const late = [...live, ...others].slice(0, MOST_LATE_GROUPS);
   if (late.length === 0) return null;
   return (
     <Panel

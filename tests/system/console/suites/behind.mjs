@@ -65,7 +65,7 @@ export const tests = {
     const page = await open(cluster.url());
     const late = table(page, "Groups that are behind");
     await link(row(late, "offset 40 of orders-0"), "Show the record").waitFor({ timeout: STUCK_MS + PATIENCE_MS });
-    assert.deepEqual(await column(late, "Group"), ["stuck", "gone", "held"]);
+    assert.deepEqual(await column(late, "Group"), ["stuck", "held", "gone"]);
     assert.match(
       await cluster.tool("group", "describe", "stuck"),
       /REASON +It is stuck at offset 40 of orders-0, since /,
