@@ -147,14 +147,14 @@ class Evaluation {
   bool settles(const Condition& part, bool wanted) { return holds(part) == wanted || reader_.failure(); }
 
   // Without a schema, lists of records show the fields of what looks like Protobuf.
-  bool is_in_decoded(const Condition& wanted, schema::Part part) {
+  [[gnu::noinline]] bool is_in_decoded(const Condition& wanted, schema::Part part) {
     if (const std::string_view json = reader_.decoded(part); !json.empty()) return is_in_text(wanted, json);
     const auto guess =
         wanted.may_be_number ? schema::decode(*record_.record, part, {}, nullptr) : std::nullopt;
     return guess && guess->by == schema::Decoded::By::kFields && is_in_text(wanted, guess->json);
   }
 
-  bool field_contains(const Condition& wanted, const FilterValue& left) {
+  [[gnu::noinline]] bool field_contains(const Condition& wanted, const FilterValue& left) {
     const auto* text = std::get_if<std::string_view>(&left);
     if (text == nullptr) return is_there(left) && is_in_text(wanted, digits_of(left).value_or(""));
     const std::optional<schema::Part> part = part_of(wanted.left);
@@ -172,7 +172,8 @@ class Evaluation {
 
   // Returns the text that lists of records show for a key, value or header in binary. A regular expression
   // gets only strings: it must not begin to match the names of fields, or digits that the bytes do not have.
-  std::optional<std::string> shown_text(const Operand& operand, Test test, const FilterValue& left) {
+  [[gnu::noinline]] std::optional<std::string> shown_text(const Operand& operand, Test test,
+                                                          const FilterValue& left) {
     const auto* bytes = std::get_if<std::string_view>(&left);
     const bool is_equation = test == Test::kEqual || test == Test::kNotEqual || test == Test::kOneOf;
     const bool is_search = test == Test::kStartsWith || test == Test::kMatches;
@@ -185,7 +186,7 @@ class Evaluation {
     return json.empty() ? binary_number(*bytes) : std::string(json);
   }
 
-  bool test(const Condition& condition, const FilterValue& left) {
+  [[gnu::always_inline]] bool test(const Condition& condition, const FilterValue& left) {
     switch (condition.test) {
       case Test::kHolds:
         return is_true(left);
@@ -206,8 +207,10 @@ class Evaluation {
     }
   }
 
-  FilterValue other_side(const Condition& condition, const FilterValue& left, const Operand& other) {
+  [[gnu::always_inline]] FilterValue other_side(const Condition& condition, const FilterValue& left,
+                                                const Operand& other) {
     const FilterValue right = field(other);
+    if (!std::holds_alternative<double>(left) && !std::holds_alternative<double>(right)) return right;
     needs_all_digits_ |= (condition.left.is_field() && is_too_close(left, right)) ||
                          (other.is_field() && is_too_close(right, left));
     return right;
@@ -229,11 +232,11 @@ class Evaluation {
     return text != nullptr && check(*text);
   }
 
-  FilterValue field(const Operand& operand) {
+  [[gnu::always_inline]] FilterValue field(const Operand& operand) {
     return operand.is_read_as_number ? as_number(operand, stored(operand)) : stored(operand);
   }
 
-  FilterValue stored(const Operand& operand) {
+  [[gnu::always_inline]] FilterValue stored(const Operand& operand) {
     switch (operand.source) {
       case Source::kConstant:
         if (std::holds_alternative<schema::LongNumber>(operand.constant))
@@ -257,7 +260,7 @@ class Evaluation {
     return {};
   }
 
-  FilterValue as_number(const Operand& operand, const FilterValue& value) {
+  [[gnu::noinline]] FilterValue as_number(const Operand& operand, const FilterValue& value) {
     if (const auto* text = std::get_if<std::string_view>(&value)) {
       const FilterValue number = schema::number_of_text(*text);
       auto shown =

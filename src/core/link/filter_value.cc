@@ -71,10 +71,19 @@ bool is_true(const FilterValue& value) {
 }
 
 std::partial_ordering compare(const FilterValue& left, const FilterValue& right) {
+  // These are the usual cases, and a visit of two variants is slow.
+  if (left.index() == right.index()) {
+    if (const auto* text = std::get_if<std::string_view>(&left))
+      return *text <=> std::get<std::string_view>(right);
+    if (const auto* whole = std::get_if<int64_t>(&left)) return *whole <=> std::get<int64_t>(right);
+    if (const auto* real = std::get_if<double>(&left)) return *real <=> std::get<double>(right);
+  }
   return std::visit(Comparison{}, left, right);
 }
 
 bool equal(const FilterValue& left, const FilterValue& right) {
+  const auto* text = std::get_if<std::string_view>(&left);
+  if (text != nullptr && right.index() == left.index()) return *text == std::get<std::string_view>(right);
   const bool* a = std::get_if<bool>(&left);
   const bool* b = std::get_if<bool>(&right);
   if (a != nullptr && b != nullptr) return *a == *b;
