@@ -46,9 +46,9 @@ class Window::Acquirer {
   // kills its consumer does not take its neighbours along.
   bool admits(const Range& range) {
     const int32_t threshold = std::max(2, (terms_.delivery_limit + 1) / 2);
-    const bool is_last = range.deliveries > 0 && range.deliveries >= terms_.delivery_limit - 1;
+    const bool is_last = terms_.delivery_limit > 2 && range.deliveries >= terms_.delivery_limit - 1;
     if (is_throttled_) return !is_last && range.origin == last_origin_;
-    if (range.deliveries < threshold && !is_last) return true;
+    if (range.deliveries < threshold) return true;
     is_held_back_ = acquired_.empty() && wish_.has_others;
     if (!acquired_.empty() || wish_.has_others) return false;
     const int64_t part =

@@ -42,13 +42,15 @@ TEST_F(WindowTest, Acquire_RoundsUpToABatchUnlessExact) {
 }
 
 TEST_F(WindowTest, FailingRecords_ShareNoResponseWithOtherPartitions) {
-  terms_.delivery_limit = 2;
-  EXPECT_THAT(fetch(kAnn, 3, true), ElementsAre(Acquired{0, 2, 1}));
-  window_.release(kAnn, terms_);
+  terms_.delivery_limit = 3;
+  for (const int16_t deliveries : {int16_t{1}, int16_t{2}}) {
+    EXPECT_THAT(fetch(kAnn, 3, true), ElementsAre(Acquired{0, 2, deliveries}));
+    window_.release(kAnn, terms_);
+  }
   const Acquisition beside_others = window_.acquire(0, log_, {kAnn, 500, 500, false, true}, terms_);
   EXPECT_TRUE(beside_others.ranges.empty() && beside_others.met_suspects);
   const Acquisition alone = window_.acquire(0, log_, {kAnn, 500, 500}, terms_);
-  EXPECT_THAT(alone.ranges, ElementsAre(Acquired{0, 0, 2}));
+  EXPECT_THAT(alone.ranges, ElementsAre(Acquired{0, 0, 3}));
   EXPECT_TRUE(alone.met_suspects);
 }
 

@@ -30,12 +30,12 @@ bool ShareChecker::may_have_missed_deliveries(Nanos since) const {
   return unanswered_.lower_bound(since - kMinute) != unanswered_.end();
 }
 
-// A last attempt comes alone, and a partition with a backlog gets its turn.
+// With a limit above 2, a last attempt comes alone. And a partition with a backlog gets its turn.
 void ShareChecker::check_fairness(const Call& call, const ShareAnswer& answer) {
   const auto records =
       std::ranges::count_if(answer.deliveries, [](const Delivery& one) { return one.record.has_value(); });
   for (const Delivery& one : answer.deliveries) {
-    if (one.count == delivery_limit && records > 1)
+    if (delivery_limit > 2 && one.count == delivery_limit && records > 1)
       found("skipped", "the last attempt of offset {} of {} comes with other records", one.offset,
             one.partition);
     backlogs_.erase(one.partition);
