@@ -161,6 +161,10 @@ class Partition {
   wire::ErrorCode delete_records_before(Offset offset);
   // For a mirror: deletes the records below `offset` that the log has, each as soon as it is committed.
   void delete_once_committed(Offset offset);
+  // The same for records that retention has deleted at the source. These also wait for hold_retention_at().
+  void expire_once_committed(Offset offset);
+  // Deletes what has been asked for, as far as it is allowed now.
+  void delete_what_waits();
   // A client has deleted the records below this offset. Replicas learn it from their leader, and store it
   // with their logs. Mirrors with a retention of their own follow this, and not the start of the log.
   Offset deleted_until() const {
@@ -248,7 +252,6 @@ class Partition {
   bool synced_up_to(Offset offset) const;
   void answer_synced(const Status& status);
   bool advance_log_start();
-  void delete_what_waits();
   void answer_deleted();
   void fail_deletions(wire::ErrorCode error);
   void fail_all(std::deque<Waiting>& waiting, wire::ErrorCode error);
@@ -270,6 +273,7 @@ class Partition {
   int64_t keeps_tombstones_until_ms_ = INT64_MIN;
   Offset deleted_until_ = 0;
   Offset asked_start_ = 0;
+  Offset expired_until_ = 0;
   Offset acknowledged_alone_ = 0;  // the end of what was appended with acks=1
   uint64_t visible_bytes_ = 0;
   uint64_t appended_bytes_ = 0;

@@ -30,6 +30,7 @@ void PartitionManager::apply_retention() {
   for (auto& shard : node_.shards) {
     shard->post([this, &shard = *shard] {
       shard.for_each_partition([&](replica::Partition& partition) {
+        partition.delete_what_waits();
         auto removal = partition.log().apply_retention(node_.clock.wall_ms(), partition.high_watermark(),
                                                        partition.retention_end());
         shard.watch_sync(partition);  // a segment may have been closed

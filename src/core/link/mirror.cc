@@ -388,8 +388,9 @@ void MirrorPartition::follow_deletions(const Answer& answer) {
   };
   const Offset deleted = here(replica::deleted_until(answer));
   partition_.note_deleted(deleted);
-  const Offset wanted = terms_.has_own_retention ? deleted : here(answer.log_start_offset);
-  if (wanted > partition_.log().start_offset()) partition_.delete_once_committed(wanted);
+  const Offset start = here(answer.log_start_offset);
+  partition_.delete_once_committed(terms_.has_own_retention ? deleted : std::min(deleted, start));
+  if (!terms_.has_own_retention) partition_.expire_once_committed(start);
 }
 
 Status abort_open_transactions(replica::Partition& partition, TimestampMs now) {

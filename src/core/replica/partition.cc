@@ -163,7 +163,8 @@ void Partition::advance_high_watermark() {
 }
 
 void Partition::publish_high_watermark(Offset high_watermark, uint64_t bytes) {
-  const bool may_delete_more = asked_start_ > high_watermark_ && high_watermark > high_watermark_;
+  const bool may_delete_more =
+      std::max(asked_start_, expired_until_) > high_watermark_ && high_watermark > high_watermark_;
   if (high_watermark > high_watermark_) {
     high_watermark_ = high_watermark;
     visible_bytes_ = std::max(visible_bytes_, bytes);
@@ -258,6 +259,11 @@ void Partition::delete_once_committed(Offset offset) {
   delete_what_waits();
 }
 
+void Partition::expire_once_committed(Offset offset) {
+  expired_until_ = std::max(expired_until_, std::min(offset, log_->end_offset()));
+  delete_what_waits();
+}
+
 // DeleteRecords must work on a full disk. So an offset that cannot be stored now is stored when the log start
 // moves again.
 void Partition::note_deleted(Offset until) {
@@ -266,7 +272,9 @@ void Partition::note_deleted(Offset until) {
 }
 
 bool Partition::advance_log_start() {
-  const auto moved = log_->advance_start_offset(std::min(asked_start_, deletable_end()), high_watermark_);
+  const Offset start =
+      std::max(std::min(asked_start_, deletable_end()), std::min(expired_until_, retention_end()));
+  const auto moved = log_->advance_start_offset(start, high_watermark_);
   if (!moved) return false;
   if (*moved) note_deleted(deleted_until_);
   if (*moved || asked_start_ > kept_from_) notify_progress();
@@ -285,7 +293,7 @@ void Partition::block_deletion_from(Offset offset) {
 }
 
 void Partition::delete_what_waits() {
-  if (asked_start_ <= log_->start_offset()) return;
+  if (std::max(asked_start_, expired_until_) <= log_->start_offset()) return;
   (void)advance_log_start();  // if it fails, it is tried again
   answer_deleted();
 }

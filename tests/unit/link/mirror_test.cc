@@ -372,6 +372,19 @@ TEST_F(MirrorTest, RecordsDeletedAtTheSource_AreDeletedHere) {
   EXPECT_EQ(partition_->log().start_offset(), 2);
 }
 
+TEST_F(MirrorTest, RecordsExpiredAtTheSource_StayUntilTheyAreArchivedHere) {
+  Source source;
+  for (int i = 0; i < 5; ++i) source.append();
+  catch_up(source);
+  partition_->hold_retention_at(1);
+  ASSERT_TRUE(source.log().advance_start_offset(4, 5));
+  fetch(source);
+  EXPECT_EQ(partition_->log().start_offset(), 1);
+  partition_->hold_retention_at(5);
+  partition_->delete_what_waits();
+  EXPECT_EQ(partition_->log().start_offset(), 4);
+}
+
 TEST_F(MirrorTest, BadBatch_IsAskedForAgain) {
   Source source;
   source.append();
