@@ -28,13 +28,17 @@ struct TermMarks {
 struct TakeOverTask {
   TermMarks marks;
   LogEnd log_end;
-  Offset first_log_end = 0;  // later objects of the leader's own epoch are of another log
+  Offset first_log_end = 0;  // later objects of the leader's own epoch are of another log, or of a successor
   Offset cleaned_below = 0;  // the cleaner has removed tombstones there while the topic was not archived
+  Offset high_watermark = 0;
 };
+// Returns where the leader's log ends now, or INT64_MAX if its term has ended.
+using FindLogEnd = std::function<Offset()>;
 // Returns the objects that begin at `marks.first_expected` or later, and all marks. Fails with kCorruption if
-// the store has later records than the log, with epochs that this leader cannot supersede.
+// the store has later records than the log, with epochs that this leader cannot supersede. Without
+// `find_log_end`, the log has not grown since the task was made.
 Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& address,
-                                 const TakeOverTask& task);
+                                 const TakeOverTask& task, const FindLogEnd& find_log_end = {});
 
 // Returns where the objects of the leader's log end in what take_over() has returned.
 LogEnd end_of(const SegmentListing& stored, const TakeOverTask& task);

@@ -118,7 +118,12 @@ Status Archiver::take_over(const Assignment& assignment, const archive::TakeOver
   }
   archive::SegmentListing stored;
   if (!recorded) {
-    TRIBUTARY_ASSIGN(stored, archive::take_over(store_, assignment.address, task));
+    const auto find_log_end = [&] {
+      Offset end = INT64_MAX;
+      with_partition(service_, place, [&](LedPartition& led) { end = led.partition().log().end_offset(); });
+      return end;
+    };
+    TRIBUTARY_ASSIGN(stored, archive::take_over(store_, assignment.address, task, find_log_end));
     if (assignment.is_hourly)
       service_.hourly_writer->begin(place, assignment.address, task.marks.first_expected,
                                     archive::end_of(stored, task));

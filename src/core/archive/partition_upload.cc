@@ -147,7 +147,8 @@ TakeOverTask PartitionUpload::take_over_task() const {
   return {term_marks(),
           {log.end_offset(), log.epoch_for_offset(log.end_offset() - 1)},
           first_log_end_,
-          std::min(log.unarchived_removals_below(), log.end_offset())};
+          std::min(log.unarchived_removals_below(), log.end_offset()),
+          host_.high_watermark()};
 }
 
 TermMarks PartitionUpload::term_marks() const {

@@ -60,17 +60,31 @@ Status mark_if_unknown(ObjectStore& store, const PartitionAddress& address, cons
   return mark_absent(store, address, {0, 0});
 }
 
+// Returns whether a later leader, of which this one has not heard yet, may have uploaded the object. Its
+// epoch would begin behind all committed records, and within this log.
+bool may_be_of_successor(const SegmentObject& object, const TakeOverTask& task, const SegmentListing& stored,
+                         const FindLogEnd& find_log_end) {
+  const LeaderEpoch own = task.marks.leader_epoch;
+  if (object.epoch > own) return true;
+  const Offset log_end = find_log_end ? find_log_end() : task.log_end.offset;
+  return std::any_of(stored.epochs.upper_bound(own), stored.epochs.end(), [&](const auto& later) {
+    const EpochStart& start = later.second;
+    return start.previous == own && start.offset >= std::max(object.next, task.high_watermark) &&
+           start.offset <= log_end;
+  });
+}
+
 // A node that was rolled back to a snapshot uses its leader epochs a second time. Its new records would pass
 // for the archived ones with the same offsets, so it must not upload any.
 Status refuse_diverged(ObjectStore& store, const PartitionAddress& address, const TakeOverTask& task,
-                       const SegmentListing& stored) {
+                       const SegmentListing& stored, const FindLogEnd& find_log_end) {
   const LeaderEpoch own = task.marks.leader_epoch;
   const auto foreign = std::ranges::find_if(stored.objects, [&](const SegmentObject& object) {
     return object.epoch > own || (object.epoch == own && object.next > task.first_log_end);
   });
   if (foreign == stored.objects.end() && !stored.diverged) return {};
-  // With a higher epoch, this leader may just not know yet that it has a successor.
-  if (!stored.diverged && foreign->epoch == own) TRIBUTARY_TRY(mark_diverged(store, address, foreign->first));
+  if (!stored.diverged && !may_be_of_successor(*foreign, task, stored, find_log_end))
+    TRIBUTARY_TRY(mark_diverged(store, address, foreign->first));
   return fail(
       Errc::kCorruption,
       fmt::format("{} in {} has records from offset {} on that this log never had. Was a disk rolled back to "
@@ -168,11 +182,11 @@ class RecordCollector {
 }  // namespace
 
 Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& address,
-                                 const TakeOverTask& task) {
+                                 const TakeOverTask& task, const FindLogEnd& find_log_end) {
   const TermMarks& marks = task.marks;
   TRIBUTARY_ASSIGN(SegmentListing stored,
                    list_for_successor(store, address, marks.first_expected, marks.epochs));
-  TRIBUTARY_TRY(refuse_diverged(store, address, task, stored));
+  TRIBUTARY_TRY(refuse_diverged(store, address, task, stored, find_log_end));
   TRIBUTARY_TRY(mark_if_compacted(store, address, task, stored));
   if (!marks.is_tiered) return stored;
   TRIBUTARY_TRY(mark_if_unknown(store, address, marks, stored));

@@ -85,6 +85,37 @@ TEST_F(PartitionUploadTest, SmallSegments_AreAllUploadedWhenOneIntervalEnds) {
   EXPECT_EQ(stored().objects.size(), 17u) << "the last object has all remaining segments";
 }
 
+// A leader of epoch 1 plans its first listing at offset 2. Its successor uploads offsets 0 to 5.
+class LateListingTest : public PartitionUploadTest {
+ protected:
+  void SetUp() override {
+    lead();
+    append(2);
+    lead();
+    late_ = std::get<TakeOverTask>(upload_->next_task().value());
+    append(4);
+    lead();
+    flush();
+    ASSERT_EQ(upload_->next(), 6);
+  }
+  std::optional<Offset> mark_after_listing(Offset log_end) {
+    EXPECT_FALSE(take_over(store_, address_, late_, [log_end] { return log_end; }));
+    return stored().diverged;
+  }
+  TakeOverTask late_;
+};
+
+TEST_F(LateListingTest, DeposedLeader_DoesNotMarkItsOwnRecordsAsDiverged) {
+  EXPECT_FALSE(mark_after_listing(6));
+}
+
+TEST_F(LateListingTest, LeaderThatLacksTheRecords_WasRolledBack) { EXPECT_TRUE(mark_after_listing(5)); }
+
+TEST_F(LateListingTest, LeaderThatHasCommittedMore_WasRolledBack) {
+  late_.high_watermark = 7;
+  EXPECT_TRUE(mark_after_listing(7));
+}
+
 TEST_F(PartitionUploadTest, Lag_IsTheAgeOfTheOldestRecordThatWaits) {
   lead();
   append(9);
