@@ -93,8 +93,7 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
     if (form_ == share::LetterForm::kOneBare && shard_.node().storage_log.allow(shard_.now_ns()))
       spdlog::warn(
           "the dead letter for offset {} of {}-{} has no key and no value, because the record is too large "
-          "for "
-          "the max.message.bytes of {}",
+          "for the max.message.bytes of {}",
           written.front().first, source_, key_.partition, settings_.dead_letter_topic);
     for (const share::Failed& some : written)
       shard_.shares().probe().dead_letters.add_unshared(static_cast<uint64_t>(some.last - some.first) + 1);

@@ -215,10 +215,14 @@ std::string dead_letter_fault(const Image& image, const config::Values& values, 
                         view.broker_setting(kDeadLetterPrefixSetting).value.value_or(""),
                         config::normalize_broker_config(kCreateDeadLetterTopicsSetting, creates) == "true",
                         {}};
-  if (image.find_topic(topic))
-    facts.takes_letters =
-        view.topic_value(kTakesDeadLettersSetting, image.find_config(ResourceType::kTopic, topic)) == "true";
+  if (image.find_topic(topic)) facts.takes_letters = takes_dead_letters(image, values, node, topic);
   return dead_letter_fault(facts);
+}
+
+bool takes_dead_letters(const Image& image, const config::Values& values, NodeId node,
+                        std::string_view topic) {
+  return ConfigView(image, values, node)
+             .topic_value(kTakesDeadLettersSetting, image.find_config(ResourceType::kTopic, topic)) == "true";
 }
 
 bool needs_keys(const Image& image, const config::Values& values, NodeId node, std::string_view topic) {

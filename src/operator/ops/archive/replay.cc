@@ -9,6 +9,7 @@
 #include "common/wording.h"
 #include "records/bare_letters.h"
 #include "records/filter_count.h"
+#include "topics/share_configs.h"
 #include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 #include "tributary/client/kafka_error.h"
@@ -393,6 +394,8 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
     TRIBUTARY_TRY(count_matching(session, options, plan));
   }
   comment_on_parts(session, options, plan);
+  if (const auto warning = has_letters ? compacted_letters_warning(session, options.topic) : std::nullopt)
+    session.report.note(*warning);
   if (has_letters && (options.counts_matches || !options.dry_run)) report_bare_letters(session, given, plan);
   if (plan.link && !options.wait) {
     session.report.note(fmt::format(

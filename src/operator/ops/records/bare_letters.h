@@ -12,8 +12,7 @@ inline constexpr std::string_view kIsBareLetter =
     R"(not header("__dlq.errors.record.empty") exists)";
 inline constexpr std::string_view kWhyLettersAreBare =
     "a share group copies these only with errors.deadletterqueue.copy.record.enable=true, and only if they "
-    "fit the "
-    "max.message.bytes of the dead letter topic. The headers name the topic, partition and offset of the "
-    "original";
+    "fit the max.message.bytes of the dead letter topic. The headers name the topic, partition and offset of "
+    "the original";
 
 }  // namespace tributary::ops

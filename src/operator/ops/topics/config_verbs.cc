@@ -79,13 +79,7 @@ void warn_of_dead_letter_topic(Session& session, const std::vector<ConfigChange>
     if (const std::string fault = find_dead_letter_fault(session, one.value); !fault.empty())
       session.report.footnote(
           "warning: the group cannot write dead letters yet, and stops when a record fails: " + fault);
-    const auto policy =
-        read_config(session.cluster(), {ConfigResource::Type::kTopic, one.value}, "cleanup.policy");
-    if (policy && policy->find("compact") != std::string::npos)
-      session.report.footnote(
-          fmt::format("warning: {} is compacted, so it keeps only the last dead letter of each key; set "
-                      "cleanup.policy=delete for it",
-                      one.value));
+    if (const auto warning = compacted_letters_warning(session, one.value)) session.report.footnote(*warning);
   }
 }
 

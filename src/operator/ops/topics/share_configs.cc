@@ -42,6 +42,15 @@ std::string find_dead_letter_fault(Session& session, const std::string& topic) {
   return fault_of_letter_topic(side_session(session).cluster(), topic);
 }
 
+std::optional<std::string> compacted_letters_warning(Session& session, const std::string& topic) {
+  const auto policy = read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, "cleanup.policy");
+  if (!policy || policy->find("compact") == std::string::npos) return std::nullopt;
+  return fmt::format(
+      "warning: {} is compacted, so it keeps only the last dead letter of each key; set "
+      "cleanup.policy=delete for it",
+      topic);
+}
+
 std::map<std::string, std::string> find_dead_letter_faults(Session& session,
                                                            const std::vector<std::string>& groups) {
   if (groups.empty()) return {};

@@ -288,9 +288,14 @@ void dead_letter_topic_is_compacted(Site& site) {
   EXPECT(worker.take() == "0-9" && worker.reject(0, 9));
   EVENTUALLY(worker.start() == 10);
   site.expect_records("dlq.jobs", Range{0, 10});
-  site.tool("replay dlq.jobs --into again --keep-timestamps --wait");
+  const std::string warning = "only the last dead letter of each key";
+  says(site.attempt("replay dlq.jobs --into again --keep-timestamps --wait"), 0, {warning});
   site.expect_records("again", Range{0, 10});
   EXPECT(has(site.tool("consume again -n 1 --output json"), R"("key":null)"));
+  says(site.attempt("config set --group others {}", kLetters), 0, {warning});
+  says(site.attempt("cluster health"), 0, {"dlq.jobs takes dead letters but is compacted"});
+  site.tool("topic alter-config dlq.jobs --set cleanup.policy=delete");
+  EVENTUALLY(!has(site.cluster.http(site[1], "/metrics").output, R"(kind="dead_letters_compacted")"));
 }
 
 void dead_letter_topic_demands_a_schema(Site& site) {
