@@ -22,6 +22,7 @@ struct ValueSchema {
     std::string name;
     Use use;
     std::optional<std::vector<uint8_t>> missing = {};  // what is written if an object does not have the field
+    bool is_lenient = false;                           // a value that does not fit counts as missing
   };
   enum class Kind : uint8_t {
     kNull,

@@ -215,7 +215,12 @@ class JsonWalk {
     auto member = object.begin();
     return std::ranges::all_of(type.fields, [&](const ValueSchema::Field& field) {
       if (schema_.types[field.use.type].json_form == JsonForm::kOthers) return put_others(type, object);
-      if (find(object, field.name, member)) return put(field.use, (member++).value());
+      if (find(object, field.name, member)) {
+        const size_t before = out_.size();
+        if (put(field.use, (member++).value())) return true;
+        if (!field.is_lenient) return false;
+        out_.resize(before);
+      }
       if (field.missing) out_.insert(out_.end(), field.missing->begin(), field.missing->end());
       return field.missing && out_.size() <= longest_;
     });

@@ -113,8 +113,8 @@ class ColumnFinder {
 
   // `is_one_of_many`: the field has other types too. `has_namesake`: one of them differs only in its
   // namespace.
-  Place place(uint32_t node, const std::string& field, const std::string& label, bool is_one_of_many,
-              bool has_namesake, const NewNode& new_node) {
+  Place place(uint32_t node, const std::string& field, const std::string& label, ValueSchema::Kind kind,
+              bool is_one_of_many, bool has_namesake, const NewNode& new_node) {
     if (const auto known = find(node, field, label)) return {*known};
     std::optional<size_t> group = find(node, field, kGroupLabel);
     if (!group && is_one_of_many && !index_of(node).by_field.contains(field))
@@ -128,7 +128,7 @@ class ColumnFinder {
     }
     if (const auto renamed = is_one_of_many ? std::nullopt : find_renamed(node, field, label, false))
       return {*renamed};
-    if (group) return {*group, add(members, "", label, new_node())};
+    if (group && has_room(members, kind)) return {*group, add(members, "", label, new_node())};
     return {add(node, field, label, new_node())};
   }
 
@@ -156,6 +156,14 @@ class ColumnFinder {
     std::set<std::string> taken;  // in lower case, because queries ignore it
     std::set<std::string> reserved;
   };
+
+  // A union of Avro can have several records, but only one type of each other kind.
+  bool has_room(uint32_t group, ValueSchema::Kind kind) const {
+    return kind == ValueSchema::Kind::kRecord ||
+           std::ranges::none_of(names_.nodes[group].columns, [&](const ColumnNames::Column& member) {
+             return names_.nodes[member.node].type.kind == kind;
+           });
+  }
 
   Index& index_of(uint32_t node) {
     const auto [found, is_new] = indexes_.try_emplace(node);
@@ -333,7 +341,7 @@ class StableMerge {
       MergedGraph::Route::Way& way = found.ways.emplace_back();
       if (!index) continue;
       const ColumnFinder::Place place =
-          finder_.place(node, field, types_.label_of(*index), values.size() > 1,
+          finder_.place(node, field, types_.label_of(*index), types_.type_of(*index).kind, values.size() > 1,
                         types_.has_namesake(*index, values), [&] { return new_node(*index); });
       if (is_item && place.column > 0) return fail(Errc::kUnsupported, "the items of a list have two types");
       const ColumnNames::Column column = finder_.at(node, place.column);

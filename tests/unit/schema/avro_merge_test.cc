@@ -95,6 +95,21 @@ TEST(AvroMerge, MissingFieldsCannotFillTheMemory) {
   EXPECT_FALSE(formats::JsonEncoder().encode(as_bytes(json), columns.value(), row));
 }
 
+TEST(AvroMerge, UnionMembersWithTheSameColumnTypeGetColumnsOfTheirOwn) {
+  const std::string markers = record_of("Started", "") + "," + record_of("Stopped", "");
+  for (const std::string& members :
+       {markers, std::string("'int',{'type':'long','logicalType':'timestamp-millis'}")}) {
+    const SchemaPtr schema = avro_of(record_of("Top", "{'name':'v','type':['null'," + members + "]}"));
+    formats::ColumnNames names;
+    const auto merged = formats::MergedColumns().with(
+        schema->columns({}, ColumnStyle::kStable).value()->shared_types(), names);
+    const auto columns = merged.value().schema();
+    ASSERT_TRUE(columns) << columns.error().message;
+    EXPECT_THAT(columns->text, testing::HasSubstr(R"("name":"v__)"));
+    EXPECT_TRUE(formats::MergedColumns::all_of(names).schema());
+  }
+}
+
 // Files of earlier hours stay readable with later ones only if the list never changes what it has.
 TEST(AvroMerge, StableColumnsOnlyGrowAndSurviveBeingStored) {
   Random random(4);

@@ -31,8 +31,11 @@ class SchemaIdentity : public testing::Test {
     return status ? json : status.error().message;
   }
   void promote(const Promotion& promotion) {
-    for (std::vector<Record> next; !(next = adopt(promotion, *call.store)).empty();)
+    int rounds = 0;
+    for (std::vector<Record> next; !(next = adopt(promotion, *call.store)).empty();) {
+      ASSERT_LT(++rounds, 100) << "the adoption does not end";
       for (const Record& record : next) ASSERT_TRUE(call.append(record));
+    }
   }
 
   RegistryInMemory call, region;
@@ -150,12 +153,26 @@ TEST_F(SchemaIdentity, TheSubjectOfAMirror_FollowsItsSourceWhateverItHasOfItsOwn
   call.copy_from("eu", region);
   promote({"eu", "orders", "orders", "before a failback"});
   call("DELETE /config/orders-value");
+  EXPECT_EQ(call("GET /config/orders-value?defaultToGlobal=true")["compatibilityLevel"], "FULL");
   EXPECT_EQ(call.add("orders-value", record_with({})), 409);
   EXPECT_GT(call.add("orders-value", record_with({"x", "early?"})), 100'000);
   region.add("orders-value", record_with({"x", "y?"}));
   call.copy_from("eu", region);
   EXPECT_EQ(call("GET /subjects/orders-value/versions"), Json({1, 2, 3}));
   EXPECT_EQ(call("GET /subjects/orders-value/versions/latest")["id"], 2);
+}
+
+TEST_F(SchemaIdentity, APromotedSubject_IsAdoptedBesideOtherDefaults_AndStaysDeleted) {
+  call.site.origins_of = [](std::string_view) {
+    return std::vector<Origin>{{"eu", "orders"}, {"", "orders"}};
+  };
+  call("PUT /config", {{"normalize", true}});
+  region.add("orders-value", record_with({"x"}));
+  call.copy_from("eu", region);
+  promote({"eu", "orders", "orders", "first"});
+  EXPECT_EQ(call("DELETE /subjects/orders-value"), Json({1}));
+  EXPECT_EQ(call("GET /subjects/orders-value/versions/latest"), 40401);
+  EXPECT_EQ(call("POST /subjects/orders-value", record_with({"x"})), 40401);
 }
 
 TEST_F(SchemaIdentity, APromotedSubject_BringsItsReferencesAndSettings) {

@@ -198,6 +198,24 @@ TEST(JsonSchema, HasColumnsThatTakeItsDocuments) {
         << shapeless;
 }
 
+TEST(JsonSchema, OlderFoldersKeepTheRowsToWhichAConditionDoesNotApply) {
+  const SchemaPtr schema = parsed(
+      "{'type':'object','properties':{'kind':{'type':'string'}},'if':{'properties':{'kind':{'const':'a'}}},"
+      "'then':{'properties':{'x':{'type':'integer'}}}}");
+  Columns::Scratch scratch;
+  EXPECT_TRUE(schema->columns({}, ColumnStyle::kPositional)
+                  .value()
+                  ->fits(as_bytes(json("{'kind':'b','x':'n/a'}")), scratch));
+}
+
+TEST(JsonSchema, AdditionalPropertiesWithoutATypeHaveAColumn) {
+  const auto columns =
+      parsed("{'type':'object','properties':{'a':{}},'additionalProperties':{'maxLength':5}}")
+          ->columns({}, ColumnStyle::kStable);
+  const formats::ValueSchema& types = (*columns)->types();
+  EXPECT_EQ(types.types[types.root].fields.back().name, "additionalProperties");
+}
+
 TEST(JsonSchema, DecodesIntegersBeyond64Bits) {
   std::string out;
   EXPECT_TRUE(parsed("{}")->to_json(as_bytes(json("{'a': 25000000000000000000}")), out));

@@ -142,15 +142,15 @@ class ColumnFinder {
     choices.erase(std::ranges::unique(choices).begin(), choices.end());
     if (!is_conditional) choices = {always};
     const Use use = column_of(choices, declared, is_conditional || !facts.requires_property(name, effort_));
-    return {std::string(name), use, schema_.null_of(use)};
+    // Older folders had no such columns, so a value of another type must not cost a row its other ones.
+    return {std::string(name), use, schema_.null_of(use), is_conditional && !is_stable_};
   }
 
   // Properties that a pattern or additionalProperties describes have no names of their own.
   static bool describes_others(const Node* node) {
     const Node* others =
         node->other_properties != nullptr ? node->other_properties : node->unevaluated_properties;
-    return !node->pattern_properties.empty() || (others != nullptr && others->kinds != 0 &&
-                                                 (others->kinds != kAnyKind || !others->beside().empty()));
+    return !node->pattern_properties.empty() || (others != nullptr && others->kinds != 0);
   }
 
   std::optional<uint32_t> object_of(const Facts& facts, const Nodes& maybe) {

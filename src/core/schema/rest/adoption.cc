@@ -132,7 +132,10 @@ class Adoption {
   void take_settings(const std::string& source, const std::string& target) {
     if (!subject_of(source, target).is_of_topic && !store_.versions(target).empty()) return;
     const Config theirs = rest::config_in_force(store_, source, link_);
-    if (rest::members_of(theirs) != rest::members_of(rest::config_in_force(store_, target)))
+    const auto is_same = [&](const Config& own) { return rest::members_of(own) == rest::members_of(theirs); };
+    // What is in force here can have further members, from this cluster's defaults.
+    const auto own = store_.config(target);
+    if (!is_same(rest::config_in_force(store_, target)) && !(own && is_same(*own)))
       records.push_back(config_record(target, theirs));
     if (const auto mode = store_.mode(source); mode && mode != store_.mode(target))
       records.push_back(mode_record(target, *mode));

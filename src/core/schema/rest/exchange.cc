@@ -140,21 +140,32 @@ std::vector<std::string> Exchange::stand_ins(const std::string& subject) const {
         rights.has(Right::kRead, namesake))
       found.push_back(std::move(namesake));
   }
+  for (const auto& [source, is_adopted] : linked_sources(subject))
+    if (is_adopted) std::erase(found, source.subject);
   return found;
 }
 
 // A promoted topic also has this cluster among its origins.
-std::optional<Exchange::Source> Exchange::source_of(const std::string& subject) const {
+std::vector<std::pair<Exchange::Source, bool>> Exchange::linked_sources(const std::string& subject) const {
   const std::string_view topic = topic_of(subject);
   const std::vector<Origin> origins = topic.empty() ? std::vector<Origin>() : site.origins_of(topic);
+  std::vector<std::pair<Source, bool>> sources;
   for (const Origin& origin : origins) {
     if (origin.topic.empty()) continue;
-    const bool is_promoted = origins.back().link.empty();
-    if (is_promoted &&
-        !store.adoption(Promotion{origin.link, origin.topic, std::string(topic)}.name()).empty())
-      break;
-    std::string linked = linked_subject(origin.link, origin.topic + subject.substr(topic.size()));
-    if (!store.versions(linked).empty()) return Source{origin.link, std::move(linked)};
+    const bool is_adopted =
+        origins.back().link.empty() &&
+        !store.adoption(Promotion{origin.link, origin.topic, std::string(topic)}.name()).empty();
+    sources.emplace_back(
+        Source{origin.link, linked_subject(origin.link, origin.topic + subject.substr(topic.size()))},
+        is_adopted);
+  }
+  return sources;
+}
+
+std::optional<Exchange::Source> Exchange::source_of(const std::string& subject) const {
+  for (auto& [source, is_adopted] : linked_sources(subject)) {
+    if (is_adopted) break;
+    if (!store.versions(source.subject).empty()) return std::move(source);
   }
   return std::nullopt;
 }

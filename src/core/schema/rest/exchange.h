@@ -69,6 +69,8 @@ struct Exchange {
   struct Source {
     std::string link, subject;
   };
+  // Returns each possible source, and whether this cluster has adopted it.
+  std::vector<std::pair<Source, bool>> linked_sources(const std::string& subject) const;
   std::optional<Source> source_of(const std::string& subject) const;
   // Without a config of its own, a subject has that of its source.
   Config config_of(const std::string& subject) const;

@@ -12,7 +12,7 @@ constexpr std::string_view kAnyContext = ":*:";
 Answer<VersionPtr> named_version(const Exchange& exchange) {
   REST_ASSIGN(const std::string subject, exchange.subject(Right::kRead));
   auto own = exchange.version(subject, exchange.names[1], exchange.flag("deleted"));
-  if (own || own.error().code == kInvalidVersion) return own;
+  if (own || own.error().code == kInvalidVersion || !exchange.all_versions(subject).empty()) return own;
   for (const std::string& other : exchange.stand_ins(subject))
     if (auto found = exchange.version(other, exchange.names[1], exchange.flag("deleted"))) return found;
   return own;

@@ -37,7 +37,7 @@ Answer<Json> get_config(Exchange& exchange) {
   REST_ASSIGN(const std::string scope, scope_of(exchange, Right::kList));
   if (!exchange.store.config(scope) && !inherits(exchange, scope))
     return refuse(kNoConfig, "Subject '{}' does not have subject-level compatibility configured", scope);
-  return members_of(config_in_force(exchange.store, scope));
+  return members_of(exchange.config_of(scope));
 }
 
 Answer<Json> put_config(Exchange& exchange) {

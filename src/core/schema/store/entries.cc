@@ -86,7 +86,8 @@ Result<Config> read_config(const Element& value) {
                 member<bool>(value, "normalize"), text_in(value, "alias"),
                 text_in(value, "compatibilityGroup")};
   if (!config.level && text_in(value, "compatibilityLevel")) return foreign("its level is unknown");
-  for (const auto [name, setting] : value.get_object().value_unsafe()) {
+  const simdjson::dom::object members = value.get_object().value_unsafe();
+  for (const auto [name, setting] : members) {
     if (setting.is_null() || std::ranges::count(kTyped, name) > 0) continue;
     config.others += fmt::format("{}{}:{}", config.others.empty() ? '{' : ',', json_string(std::string(name)),
                                  simdjson::minify(setting));
