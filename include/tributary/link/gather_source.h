@@ -104,6 +104,7 @@ class GatherSource final : public SourceTarget {
   bool awaits_transaction() const { return next_ >= stable_end_ && stable_end_ >= 0 && next_ < source_end(); }
   // The offsets that the source no longer had. A replay also counts those of earlier leaders.
   uint64_t lost_offsets() const;
+  uint64_t unparsable() const;  // records; a replay counts these in the same way
   // Names a recent record that the filter could not read. Empty if there was none.
   const std::string& unparsable_example() const { return unparsable_example_; }
   // Says what a source that is done has not read. Empty: nothing.

@@ -66,6 +66,7 @@ struct Omissions {
   std::vector<OffsetSpan> missed = {};    // the source no longer had them
   std::vector<OffsetSpan> repeated = {};  // a rewind or a fork has had them read again
   std::vector<Fork> forks = {};
+  int64_t unparsable = 0;  // records that the filter could not read; only a replay keeps this count
   bool operator==(const Omissions&) const = default;
 };
 

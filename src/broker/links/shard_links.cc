@@ -298,7 +298,7 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
   report.kept = (copy.mirror ? copy.mirrored.records : copy.gathered.kept).value();
   report.bytes = (copy.mirror ? copy.mirrored.bytes : copy.gathered.bytes).value();
   report.lost_offsets = (copy.mirror ? copy.mirrored.lost_offsets : copy.gathered.lost_offsets).value();
-  report.unparsable = copy.gathered.unparsable.value();
+  report.unparsable = copy.source != nullptr ? copy.source->unparsable() : copy.gathered.unparsable.value();
   if (copy.source != nullptr) report.unparsable_example = copy.source->unparsable_example();
   const link::SourceTarget* target = copy.target();
   report.state = target == nullptr ? "init"

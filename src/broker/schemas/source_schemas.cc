@@ -99,7 +99,6 @@ Result<schema::SchemaPtr> SourceSchemas::find(const schema::SchemaName& name, st
     return fail(Errc::kNotFound, fmt::format("Schema {} not found", schema::to_text(name)));
   };
   const bool is_key = subject.ends_with("-key");
-  if (is_key && (is_copied_ || name == schema::SchemaName(0))) return unknown();
   Wanted wanted{name, subject};
   Lock lock(mutex_);
   const bool is_old = Clock::now() - found_at_ >= kRepliesLast, has_no_registry = has_no_registry_;

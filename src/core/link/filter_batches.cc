@@ -51,16 +51,16 @@ class Output {
   TimestampMs base_timestamp_ = kNoTimestamp;  // for link/witness.h
 };
 
-// The source may not have read its newest schemas yet. So it passes on a key with an unknown id, and the
-// target decides.
+// The source may have no registry, or may not have read its newest schemas yet. So it passes on a record with
+// an unknown id, and the target decides.
 class DoubtingCatalog final : public schema::Catalog {
  public:
   explicit DoubtingCatalog(schema::Catalog* known) : known_(known) {}
 
   Result<schema::SchemaPtr> find(const schema::SchemaName& name, std::string_view subject) override {
+    if (known_ == nullptr) return fail(Errc::kInvalidArgument, "there is no schema registry to ask");
     auto found = known_->find(name, subject);
-    if (!found && found.error().code == Errc::kNotFound && name != schema::SchemaName(0))
-      found.error().code = Errc::kInvalidArgument;
+    if (!found && found.error().code == Errc::kNotFound) found.error().code = Errc::kInvalidArgument;
     return found;
   }
 
@@ -73,7 +73,7 @@ class DoubtingCatalog final : public schema::Catalog {
 size_t filter_batches(ByteView batches, const Filter& filter, int32_t partition, size_t inflated_limit,
                       RecordSelector& selector, std::vector<uint8_t>& out, TopicSchemas schemas) {
   DoubtingCatalog catalog(schemas.catalog);
-  if (schemas.catalog != nullptr) schemas.catalog = &catalog;
+  schemas.catalog = &catalog;
   const RecordSelector::Selection question{
       .filter = &filter, .partition = partition, .inflated_limit = inflated_limit, .schemas = schemas};
   Output output(out);

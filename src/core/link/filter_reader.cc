@@ -65,7 +65,10 @@ std::string_view FilterReader::decoded(schema::Part part) {
   const std::optional<Typed> found = typed(part, joined);
   decoded_.clear();
   const bool is_decoded = found && found->schema != nullptr && found->schema->to_json(found->data, decoded_);
-  if (found && !is_decoded && part == schema::Part::kValue) has_undecoded_part_ = true;
+  if (!found || is_decoded || part != schema::Part::kValue) return decoded_;
+  // A large 64-bit integer begins like a value with a schema.
+  const bool is_number = found->schema == nullptr && record_->record->value->size() == sizeof(int64_t);
+  has_undecoded_part_ |= !is_number;
   return decoded_;
 }
 

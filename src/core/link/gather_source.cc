@@ -120,7 +120,7 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch, int64_t rewind, T
   omitted_ = omitted;
   if (rewinds_) {
     rewound_from_ = next;
-    omitted_.lost_offsets = omitted_.older_than = omitted_.older_until = 0;
+    omitted_.lost_offsets = omitted_.unparsable = omitted_.older_than = omitted_.older_until = 0;
   } else {
     done_until_ = done_until;
     continue_ancestors();
@@ -187,6 +187,10 @@ SourcePosition GatherSource::stated() const {
 
 uint64_t GatherSource::lost_offsets() const {
   return flow_->replay ? static_cast<uint64_t>(omitted_.lost_offsets) : counters_.lost_offsets.value();
+}
+
+uint64_t GatherSource::unparsable() const {
+  return flow_->replay ? static_cast<uint64_t>(omitted_.unparsable) : counters_.unparsable.value();
 }
 
 std::string GatherSource::unread() const {
@@ -470,6 +474,7 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
     return {Kind::kDeadLetter, -1, fmt::format("{} records are for the dead letter topic", letters.size())};
   }
   counters_.unparsable.add_unshared(home_.selector.unparsable().count);
+  if (flow_->replay) omitted_.unparsable += static_cast<int64_t>(home_.selector.unparsable().count);
   if (home_.selector.unparsable().count > 0) unparsable_example_ = home_.selector.unparsable().example();
   stage(batch, letters.empty());
   return {};

@@ -81,6 +81,7 @@ std::optional<SourcePosition> read_source(const Wire::SourcePosition& from) {
                       from.began,        read_spans(from.missed), read_spans(from.repeated)};
   for (size_t i = 1; i < from.forks.size(); i += 2)
     position.omitted.forks.push_back({from.forks[i - 1], from.forks[i]});
+  position.omitted.unparsable = from.unparsable;
   position.kept_before = from.kept_before;
   for (auto rest = std::span(from.witnesses); rest.size() >= 4; rest = rest.subspan(4))
     position.witnesses.push_back({rest[0], LeaderEpoch{static_cast<int32_t>(rest[1])}, rest[2], rest[3]});
@@ -151,6 +152,7 @@ std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_
     out.rewind = source.rewind;
     out.done_until = source.done_until;
     out.lost_offsets = source.omitted.lost_offsets;
+    out.unparsable = source.omitted.unparsable;
     out.older_than = source.omitted.older_than;
     out.older_until = source.omitted.older_until;
     out.began = source.omitted.began;

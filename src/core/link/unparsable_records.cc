@@ -8,6 +8,12 @@ namespace tributary::link {
 
 std::string why_unparsable(const wire::RecordView& record, const TopicSchemas& schemas) {
   const auto& [catalog, topic] = schemas;
+  if (const auto key = catalog != nullptr ? schema::unframe(record, schema::Part::kKey) : std::nullopt) {
+    const auto found = catalog->find(key->schema, schema::subject_of(topic, schema::Part::kKey));
+    if (!found && found.error().code == Errc::kInvalidArgument)
+      return fmt::format("the key names schema {}, which cannot be used: {:.500}",
+                         schema::to_text(key->schema), found.error().message);
+  }
   const auto framed = schema::unframe(record, schema::Part::kValue);
   if (!framed) return "the value is not valid JSON";
   const auto because = [&](std::string_view what, std::string_view reason) {

@@ -93,6 +93,20 @@ TEST_F(FilterWithSchemas, NoRecordIsDroppedWhileTheCatalogCannotTell) {
   EXPECT_EQ(selector.kept().size(), 1);
 }
 
+TEST_F(FilterWithSchemas, ASourceWithoutARegistryPassesOnWhatItCannotDecode) {
+  const auto batch = batch_of({"{}"}, catalog_.value(2, "4711"));
+  RecordSelector selector;
+  std::vector<uint8_t> out;
+  filter_batches(batch, Filter::compile(R"(key == "4711")").value(), 0, 0, selector, out);
+  EXPECT_EQ(out, batch);
+}
+
+TEST_F(FilterWithSchemas, ALargeBinaryIntegerIsNoUnknownSchema) {
+  const auto batch = batch_of({std::string("\0\0\0\0\x40\0\0\0", 8)});
+  EXPECT_EQ(verdict(R"(value == "1073741824")", batch), Verdict::kKeep);
+  EXPECT_EQ(verdict(R"(value == "7")", batch), Verdict::kDrop);
+}
+
 TEST_F(FilterWithSchemas, ComparesKeysAsTheirSchemaDecodesThem) {
   catalog_.add(3, schema::Type::kAvro, R"("string")");
   const auto batch = batch_of({win()}, catalog_.value(3, R"("eu-1")"));

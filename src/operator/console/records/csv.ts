@@ -31,10 +31,14 @@ function integerOf(bytes: Uint8Array): string | null {
   return BigInt.asIntN(bytes.length * 8, unsigned).toString();
 }
 
+/** Text can have control characters too, such as the colours of a log line. */
+const isBinary = (text: string, name: "key" | "value") =>
+  text.includes("\0") || (name === "key" && integerOf(utf8(text)) !== null && /[^\P{Cc}\t\n\r]/u.test(text));
+
 function wholeOf(line: Line, name: "key" | "value"): unknown {
   const [decoded, text, base64] = [line[`${name}_json`], line[name], line[`${name}_base64`]];
   if (decoded !== undefined) return decoded;
-  if (typeof text === "string" && !/[^\P{Cc}\t\n\r]/u.test(text)) return text;
+  if (typeof text === "string" && !isBinary(text, name)) return text;
   const bytes = typeof text === "string" ? utf8(text) : typeof base64 === "string" ? fromBase64(base64) : null;
   return bytes && ((name === "key" ? integerOf(bytes) : null) ?? toBase64(bytes));
 }

@@ -213,7 +213,9 @@ void report_bare_letters(Session& session, const ReplayOptions& options, ReplayP
                   found.error().message;
   plan.leaves_letters_out = !text.empty();
   if (text.empty()) return;
-  options.dry_run ? session.report.note(text) : session.report.failure(plan.topic, text);
+  // A caller that gets an error from a replay which runs in the background would begin it again.
+  const bool fails = !options.dry_run && options.counts_matches;
+  fails ? session.report.failure(plan.topic, text) : session.report.note(text);
 }
 
 // A replay takes only the exact language of links, so that a mistake does not become a search for words.

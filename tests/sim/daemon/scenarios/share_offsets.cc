@@ -97,6 +97,12 @@ void unreadable_records_fail_a_replay(Site& site) {
   says(site.attempt(R"(replay payments --into again --filter 'json("/failed")' --wait)"), 1,
        {"could not read 1 record", "partition 0, offset 1"});
   site.expect_records("again", {large});
+  site.tool(R"(replay payments --into later --name later --filter 'json("/failed")')");
+  site.expect_records("later", {large});
+  EVENTUALLY(has(site.tool("link describe later"), "done"));
+  site.stop({1});
+  site.start_alone();
+  EVENTUALLY(has(site.attempt("link describe later --output json").output, R"("unparsable": 1)"));
 }
 
 void letters_whose_configs_are_hidden(Site& site) {

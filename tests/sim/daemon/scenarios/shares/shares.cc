@@ -293,7 +293,7 @@ void dead_letter_topic_is_compacted(Site& site) {
   site.expect_records("again", Range{0, 10});
   EXPECT(has(site.tool("consume again -n 1 --output json"), R"("key":null)"));
   says(site.attempt("config set --group others {}", kLetters), 0, {warning});
-  says(site.attempt("cluster health"), 0, {"dlq.jobs takes dead letters but is compacted"});
+  EXPECT(has(site.tool("cluster health"), "dlq.jobs takes dead letters but is compacted"));
   site.tool("topic alter-config dlq.jobs --set cleanup.policy=delete");
   EVENTUALLY(!has(site.cluster.http(site[1], "/metrics").output, R"(kind="dead_letters_compacted")"));
 }
