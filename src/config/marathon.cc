@@ -100,8 +100,15 @@ Status advertise_by_marathon(Values& values, const Surroundings& surroundings) {
   if (!surroundings.environment("MARATHON_APP_ID")) return {};
   const bool given = values.is_set("advertised.listeners");
   const std::string prefix = values.get_string("marathon.env_vars_prefix");
-  const auto host = surroundings.environment(prefix + "HOST");
-  if (!host && given) return {};
+  auto host = surroundings.environment(prefix + "HOST");
+  // The image has HOST=localhost. Marathon sets HOST together with PORTS.
+  const bool is_of_image = host == "localhost" && !surroundings.environment(prefix + "PORTS");
+  if (is_of_image) host.reset();
+  const auto advertised_now = listeners_in(values, "advertised.listeners");
+  const bool misleads =
+      is_of_image && !advertised_now.empty() &&
+      std::ranges::all_of(advertised_now, [](const Listener& one) { return one.host == "localhost"; });
+  if (!host && given && !misleads) return {};
   if (!host)
     return wrong(
         fmt::format("Marathon does not set {}HOST: set marathon.env_vars_prefix to the value of Marathon's "

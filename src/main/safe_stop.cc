@@ -42,7 +42,7 @@ void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds timeou
     const ops::StopTurn turn = ops::ask_stop_turn(*cluster, raw(broker.node_id()));
     if (turn.step == Step::kStop) return;
     const auto now = std::chrono::steady_clock::now();
-    if (turn.reaches_itself) reached = now;
+    if (turn.reaches_itself && broker.alive()) reached = now;
     if (now - reached > kLongestOutOfReach)
       return spdlog::error("this broker waits no longer: {}", turn.reason);
     const auto left = std::chrono::ceil<std::chrono::seconds>(end - now);
@@ -54,6 +54,16 @@ void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds timeou
       show_claim(broker);
     else
       show_wait(broker, turn.reason, left);
+  }
+}
+
+void end_if_hung(const broker::Broker& broker) {
+  const auto end = std::chrono::steady_clock::now() + kLongestOutOfReach;
+  while (!broker.alive()) {
+    if (std::chrono::steady_clock::now() < end) continue;
+    spdlog::critical(
+        "a network thread hangs, so this broker ends without closing its logs; the next start recovers them");
+    std::_Exit(1);
   }
 }
 

@@ -12,4 +12,8 @@ namespace tributary {
 void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds timeout,
                         const std::future<void>& failure);
 
+// Ends the process with 1 if an event loop does not answer for some time, because an orderly stop would wait
+// for that for ever.
+void end_if_hung(const broker::Broker& broker);
+
 }  // namespace tributary

@@ -12,7 +12,8 @@ using AppJson = nlohmann::ordered_json;
 
 constexpr std::string_view kMesosSandbox = "/mnt/mesos/sandbox";
 constexpr int64_t kFoundingTasks = 3;
-constexpr int kSafeStopMinutes = 15;
+// A broker that hangs does not wait for this; see main/safe_stop.h.
+constexpr int kSafeStopHours = 24;
 constexpr int kHandoverSeconds = 330;
 
 // Gives the fields their order, too.
@@ -116,8 +117,9 @@ AppJson founding_app(const Description& description, const Cluster& cluster, con
       app, "--set",
       fmt::format("controller.quorum.bootstrap.servers=_controller._broker-{}-{}._tcp.marathon.mesos",
                   cluster.name, description.name));
-  add_app_option(app, "--set", fmt::format("safe.shutdown.timeout.ms={}m", kSafeStopMinutes));
-  app["taskKillGracePeriodSeconds"] = 60 * kSafeStopMinutes + kHandoverSeconds;
+  add_app_option(app, "--set", "readiness.catch.up.timeout.ms=365d");
+  add_app_option(app, "--set", fmt::format("safe.shutdown.timeout.ms={}h", kSafeStopHours));
+  app["taskKillGracePeriodSeconds"] = 3600 * kSafeStopHours + kHandoverSeconds;
   const std::string vip = description.name + "-" + cluster.name;
   add_app_ports(app, vip);
   add_registry_port(app, cluster, vip);

@@ -17,6 +17,10 @@ REGION = "aws/eu-west-1"
 GROUP, BROKERS = "/stream/eu-west", "/stream/eu-west/broker"
 
 
+def flags_of_the_manual(program: str) -> dict[str, str]:
+    return dict(re.findall(r"(--\S+) (\S+)", re.findall(rf"(?m)^{program} (--.*)", (ROOT / "docs/deploy/marathon.md").read_text())[0]))
+
+
 class Bed:
     def __init__(self, images: list[Image]) -> None:
         folder = machines.sandbox_folder()
@@ -25,7 +29,8 @@ class Bed:
         for agent in self.agents:
             machines.network(agent.number)
         registry = {image.name.replace("localhost", "registry.example"): image for image in images}
-        self.marathon = Marathon(Mesos(self.agents, self.agents[0].region, registry, folder / "secrets"))
+        mesos = Mesos(self.agents, self.agents[0].region, registry, folder / "secrets", flags_of_the_manual("mesos-agent"))
+        self.marathon = Marathon(mesos, flags_of_the_manual("marathon"))
         with open(folder / "hosts", "a") as hosts:
             print(machines.BRIDGE, "marathon.example", file=hosts)
         described.serve(8080, functools.partial(api.Handler, self.marathon))

@@ -62,6 +62,7 @@ BROKEN = [  # where, what is put there, what is said of it
     (("id",), "broker", "path from the root"),
     (("taskKillGracePeriodSeconds",), 330, "killed before"),
     (("args",), [], "a forced update"),
+    (("args",), [], "while a broker is behind"),
     (("secrets",), {}, "a secret that is not there"),
 ]
 

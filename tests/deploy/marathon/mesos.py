@@ -48,6 +48,8 @@ class Mesos:
     region: str  # of the masters
     registry: dict[str, Image]
     secrets: Path  # the secret store: a file for each path
+    flags: dict[str, str]  # of the agents
+    prefix: str = ""  # Marathon's --env_vars_prefix
 
     def pull(self, name: str) -> Image:
         assert name in self.registry, f"Failed to pull image '{name}'; the registry has {', '.join(self.registry)}"
@@ -122,7 +124,8 @@ class Task:
         except (AssertionError, LookupError, OSError) as error:
             self.outcome = f"Failed to launch container: {error}"
             return
-        threading.Thread(target=self._watch_health, daemon=True).start()
+        for watch in (self._watch_health, self._watch_readiness):
+            threading.Thread(target=watch, daemon=True).start()
         while self.process.poll() is None and not self._kill.wait(0.05):
             pass
         self.process.terminate()
@@ -150,6 +153,7 @@ class Task:
         """Returns the words for run-task.sh. Only the top folder of a persistent volume is given to the user."""
         path = volume["containerPath"]
         if "secret" in volume:
+            assert "volume/secret" in self.mesos.flags["--isolation"].split(","), "the isolator volume/secret is not enabled"
             file = self.sandbox / path.lstrip("/")
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(self.mesos.secret(self.app, volume["secret"]))
@@ -164,12 +168,14 @@ class Task:
         """The agents are taken to set ZONE and REGION, with --executor_environment_variables."""
         app, agent, ports = self.app, self.place.agent, self.place.ports
         variables = dict(entry.split("=", 1) for entry in image.config["Env"])
-        variables |= {"ZONE": agent.zone, "REGION": agent.region, "MESOS_SANDBOX": SANDBOX, "MESOS_TASK_ID": self.id, "HOST": agent.host,
-                      "MARATHON_APP_ID": app["id"], "MARATHON_APP_VERSION": self.version, "PORTS": ",".join(map(str, ports)),
+        variables |= {"ZONE": agent.zone, "REGION": agent.region, "MESOS_SANDBOX": SANDBOX, "MESOS_TASK_ID": self.id,
+                      "MARATHON_APP_ID": app["id"], "MARATHON_APP_VERSION": self.version,
                       "MARATHON_APP_RESOURCE_CPUS": float(app.get("cpus", 1)), "MARATHON_APP_RESOURCE_MEM": float(app.get("mem", 128))}
+        prefixed: dict[str, object] = {"HOST": agent.host, "PORTS": ",".join(map(str, ports))}
         for index, wanted in enumerate(app.get("portDefinitions", [])):
-            variables |= dict.fromkeys([f"PORT{index}", f"PORT_{wanted.get('port') or 10000 + index}"], ports[index])
-        variables |= {f"PORT_{name.upper()}": port for name, port in self.named_ports.items()}
+            prefixed |= dict.fromkeys([f"PORT{index}", f"PORT_{wanted.get('port') or 10000 + index}"], ports[index])
+        prefixed |= {f"PORT_{name.upper()}": port for name, port in self.named_ports.items()}
+        variables |= {self.mesos.prefix + name: value for name, value in prefixed.items()}
         for name, value in app.get("env", {}).items():
             variables[name] = value if isinstance(value, str) else self.mesos.secret(app, value["secret"])
         return {name: str(value) for name, value in variables.items()}
@@ -179,24 +185,22 @@ class Task:
 
     def _watch_health(self) -> None:
         """Failures count after the first success, or after the grace period."""
-        readiness = threading.Thread(target=self._watch_readiness, daemon=True)
         if not self.app.get("healthChecks"):
             self.is_healthy = True
-            return readiness.start()
-        check, failures = self.app["healthChecks"][0], 0
+            return
+        check, failures, was_healthy = self.app["healthChecks"][0], 0, False
         pause, port = check.get("delaySeconds", 15), self.place.ports[check.get("portIndex", 0)]
         while self._runs_after(pause):
             pause = check.get("intervalSeconds", 60)
             self.is_healthy = 200 <= http_status(check, "127.0.0.1", port, self.place.agent.network) < 400
-            if self.is_healthy and not readiness.ident:
-                readiness.start()
-            counts = readiness.ident or time.monotonic() - self.began > check.get("gracePeriodSeconds", 300)
+            was_healthy |= self.is_healthy
+            counts = was_healthy or time.monotonic() - self.began > check.get("gracePeriodSeconds", 300)
             failures = failures + 1 if counts and not self.is_healthy else 0
             if failures >= max(check.get("maxConsecutiveFailures", 3), 1):
                 self.kill()
 
     def _watch_readiness(self) -> None:
-        """Marathon asks from its own machine, and only until the first success."""
+        """Marathon asks from its own machine as soon as the task runs, and only until the first success."""
         for check in self.app.get("readinessChecks", []):
             port = self.named_ports[check["portName"]]
             while http_status(check, self.place.agent.host, port, []) not in check.get("httpStatusCodesForReady", [200]):

@@ -126,6 +126,16 @@ def refusals(app: Json) -> list[str]:
     return wrong or [one for rule in (network_faults, check_faults, volume_faults, scheduling_faults, secret_faults) for one in rule(app)]
 
 
+def flag_faults(app: Json, flags: dict[str, str]) -> Iterator[str]:
+    """`flags` are Marathon's. Without a principal, the real one takes the app, but fails when it reserves the volume."""
+    if volumes_of(app) and flags.get("--mesos_role", "*") == "*":
+        yield "Resident apps cannot have the role *"
+    if volumes_of(app) and "--mesos_authentication_principal" not in flags:
+        yield "No principal set"
+    if app.get("secrets") and "secrets" not in flags.get("--enable_features", "").split(","):
+        yield "Feature secrets is not enabled"
+
+
 def update_faults(before: Json, app: Json) -> Iterator[str]:
     def reserved(one: Json) -> Json:
         return {"volumes": volumes_of(one), "host ports": {port.get("port") for port in ports_of(one)},
@@ -136,7 +146,10 @@ def update_faults(before: Json, app: Json) -> Iterator[str]:
 
 
 def broker_faults(app: Json) -> Iterator[str]:
-    waits = [60 * int(minutes) for minutes in re.findall(r"safe.shutdown.timeout.ms=(\d+)m\b", " ".join(app.get("args", [])))]
+    arguments = " ".join(app.get("args", []))
+    waits = [int(n) * {"m": 60, "h": 3600}[unit] for n, unit in re.findall(r"safe.shutdown.timeout.ms=(\d+)([mh])\b", arguments)]
+    if app.get("instances", 1) > 1 and not re.search(r"readiness.catch.up.timeout.ms=\d+d\b", arguments):
+        yield "a roll goes on while a broker is behind"
     if app.get("instances", 1) > 1 and app["upgradeStrategy"]["minimumHealthCapacity"] != 1:
         yield "several brokers are stopped at a time"
     if app.get("instances", 1) > 1 and not waits:

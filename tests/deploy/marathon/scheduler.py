@@ -80,7 +80,7 @@ class App:
         if least == most <= healthy:
             least, most = (least - 1, most) if self.is_resident else (least, most + 1)
         self.deployment.capacity = most
-        self._stop_old(max(healthy - least, 0))
+        self._stop_old(max(healthy - least, len(self.instances) - self.count, 0))  # stopped instances count too
 
     def _stop_old(self, count: int) -> None:
         """Among healthy ones Marathon has no order. The oldest is the worst choice after a forced update."""
@@ -116,8 +116,8 @@ class App:
 class Marathon:
     """Hold `lock` to call deploy(), or to change an app."""
 
-    def __init__(self, mesos: Mesos) -> None:
-        self.mesos, self.lock = mesos, threading.RLock()
+    def __init__(self, mesos: Mesos, flags: dict[str, str]) -> None:
+        self.mesos, self.flags, self.lock = mesos, flags, threading.RLock()
         self.apps: dict[str, App] = {}
         threading.Thread(target=self._work, daemon=True).start()
 
@@ -131,7 +131,7 @@ class Marathon:
         """Returns the id of the deployment."""
         known = {name: app.definition for name, app in self.apps.items()}
         for one in definitions:
-            if faults := rules.refusals(one) or list(rules.update_faults(known.get(one["id"], one), one)):
+            if faults := rules.refusals(one) or [*rules.flag_faults(one, self.flags), *rules.update_faults(known.get(one["id"], one), one)]:
                 raise Refusal(422, "Object is not valid: " + "; ".join(faults))
         changed = [one for one in definitions if restart or one != known.get(one["id"])]
         changed += [known[name] | {"instances": 0} for name in deleted]
@@ -143,6 +143,12 @@ class Marathon:
         for name in deleted:
             self.apps[name].is_deleted = True
         return deployment
+
+    def fail_over(self) -> None:
+        """The next leader begins each running deployment anew."""
+        with self.lock:
+            for app in self.apps.values():
+                app.deployment = app.deployment and Deployment(app.deployment.id)
 
     def _work(self) -> None:
         while True:

@@ -23,6 +23,15 @@ FakeMachine task(std::map<std::string, std::string> ports, const char* host = "1
   return machine;
 }
 
+TEST(Marathon, PrefixedVariables_AreNotHiddenByTheHostOfTheImage) {
+  FakeMachine machine = task({{"M_HOST", "10.0.0.7"}, {"M_PORTS", "9092"}}, "localhost");
+  for (const char* text : {"node.id: 1", "advertised.listeners: PLAINTEXT://${HOST}:9092"})
+    EXPECT_THAT(advertised(machine.yaml(text)), testing::HasSubstr("marathon.env_vars_prefix")) << text;
+  for (const char* text :
+       {"marathon.env_vars_prefix: M_", "advertised.listeners: PLAINTEXT://${M_HOST}:9092"})
+    EXPECT_EQ(advertised(machine.yaml(text)), "PLAINTEXT://10.0.0.7:9092") << text;
+}
+
 constexpr const char* kOtherHost = "10.0.0.1";  // seen from a container with a network of its own
 
 constexpr const char* kTwoListeners =

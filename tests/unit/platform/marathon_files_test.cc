@@ -20,7 +20,7 @@ TEST(MarathonFiles, Arguments_NameTheFetchedFilesAndTheAppInDns) {
   EXPECT_EQ(app["args"], read_json(R"([
     "--config", "/mnt/mesos/sandbox/eu-west.yaml", "--config", "/mnt/mesos/sandbox/eu-west-closed.yaml",
     "--set", "controller.quorum.bootstrap.servers=_controller._broker-eu-west-stream._tcp.marathon.mesos",
-    "--set", "safe.shutdown.timeout.ms=15m"])"));
+    "--set", "readiness.catch.up.timeout.ms=365d", "--set", "safe.shutdown.timeout.ms=24h"])"));
 }
 
 TEST(MarathonFiles, ChangedFile_GetsAnotherAddressInItsClusterOnly) {
