@@ -6,6 +6,7 @@
 # Mesos pulls only Docker's format: use `buildah bud --format docker`, or add --provenance=false --output type=image,oci-mediatypes=false.
 # Clients on other machines need its address: add -e HOST=ADDRESS. The console and metrics on port 9644 need a login: add
 # --env-file FILE, with ADMIN_VIEWERS=NAME:PASSWORD and ADMIN_OPERATORS=NAME:PASSWORD in it.
+# It also takes the KAFKA_* variables of Kafka's images; see docs/start/kafka-image.md.
 FROM debian:bookworm-slim AS programs
 RUN apt-get update && apt-get install -y --no-install-recommends binutils
 ARG PROGRAMS=""
@@ -24,6 +25,12 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* \
  && groupadd --system --gid 900 tributary && useradd --system --uid 900 --gid 900 tributary \
  && install -d -o tributary -g tributary /var/lib/tributary
+# The folders and start scripts of Kafka's images, which Compose files and Testcontainers name. Any user may get a new volume there.
+RUN install -d -m 1777 /var/lib/kafka /var/lib/kafka/data /bitnami /bitnami/kafka /tmp/kafka-logs /tmp/kraft-combined-logs \
+ && for script in /etc/kafka/docker/run /etc/confluent/docker/run /etc/confluent/docker/launch /opt/bitnami/scripts/kafka/run.sh; do \
+      mkdir -p "${script%/*}" && ln -s /usr/local/bin/tributary-entrypoint "$script" || exit; \
+    done
+COPY docker/entrypoint /usr/local/bin/tributary-entrypoint
 COPY --from=programs /programs/ /usr/local/bin/
 COPY config/one-node.yaml config/dcos.yaml config/closed.yaml /etc/tributary/
 COPY packaging/debian/copyright /usr/share/doc/tributary/
@@ -32,5 +39,5 @@ USER 900:900
 ENV HOST=localhost
 VOLUME /var/lib/tributary
 EXPOSE 9092 9644
-ENTRYPOINT ["tributaryd"]
-CMD ["--config", "/etc/tributary/one-node.yaml"]
+ENTRYPOINT ["tributary-entrypoint"]
+CMD ["/etc/kafka/docker/run"]

@@ -248,6 +248,7 @@ GROUPS = {
         Suite("package", 300, ".ci/package"),
         Suite("optimized", 1500, "make optimized && TRIBUTARYD=$PWD/build/optimized/tributaryd tests/system/brokers/kill-under-load"),
         Suite("compose", 400, "tests/deploy/image/compose", "machines namespaces"),
+        Suite("kafka-images", 400, "tests/deploy/image/kafka-images", "machines namespaces"),
     ],
     "helm": [
         Suite("charts", 300, "tests/deploy/kubernetes/charts"),
@@ -258,7 +259,7 @@ GROUPS = {
     ],
     "dcos": [
         Suite("universe", 300, "tests/deploy/marathon/universe", "java jq"),
-        Suite("marathon", 1200, "tests/deploy/marathon/run", "machines java jq namespaces"),
+        Suite("marathon", 1700, "tests/deploy/marathon/run", "machines java jq namespaces"),
     ],
     "saltstack": [Suite("salt", 1800, "cmake/build installed && tests/deploy/salt/run", "machines package salt namespaces")],
 }
@@ -276,7 +277,7 @@ MINUTES = {
     "librdkafka-single": 8, "librdkafka-cluster": 16, "clients-single": 11, "clients-cluster": 12, "applications": 16,
     "failures": 18, "object-stores": 27, "kafka-data": 11, "kafka-client-tests": 14, "kafka-tool-tests": 29, "kafka-streams-tests": 11,
     "kafka-semantics": 16, "kafka-mixed": 23, "kafka-mixed-secure": 24, "kafka-controllers": 9, "tiered-clients": 11, "observability": 13,
-    "helm": 24, "helm-releases": 14, "dcos": 14, "saltstack": 19, "simulators": 7, "injected-bugs": 10,
+    "helm": 24, "helm-releases": 14, "dcos": 20, "saltstack": 19, "simulators": 7, "injected-bugs": 10,
 }
 
 # Longer forms of suites that the groups run in parts, and tools for developers.

@@ -58,6 +58,9 @@ void load_yaml(const std::string& path, std::string_view text, const Surrounding
                Collector& collector);
 void load_properties(const std::string& path, std::string_view text, const Surroundings& surroundings,
                      Collector& collector);
+// One setting in Kafka's manner: without units, and an unknown name is only a warning.
+void load_property(std::string_view name, std::string_view value, const std::string& where,
+                   Collector& collector);
 void load_override(std::string_view assignment, Collector& collector);
 
 }  // namespace tributary::config

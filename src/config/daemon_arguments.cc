@@ -28,6 +28,10 @@ constexpr DaemonOption kDaemonOptions[] = {
     {"--config", &Given::yaml_files, "YAML configuration file; several files are merged in order"},
     {"--properties", &Given::properties_files, "Java properties file, such as Kafka's server.properties"},
     {"--set", &Given::overrides, "set name=value; overrides configuration files, and an earlier --set"},
+    {"--override", &Given::kafka_overrides,
+     "set name=value as kafka-server-start.sh does; an unknown name is only a warning"},
+    {"--default-config", &Given::default_file,
+     "YAML file to use if there is no other configuration, also not in KAFKA_* variables"},
     {"--check-config", &Given::check_config, "check the configuration and exit"},
     {"--adopt-check", &Given::adopt_check,
      "check whether the broker can take over the data directory of a stopped Apache Kafka, and exit; changes "
@@ -62,6 +66,11 @@ Result<DaemonArguments> parse_daemon_arguments(const Words& words) {
   for (auto next = words.begin(); next != words.end();) {
     const std::string word = *next++;
     if (word == "--") continue;
+    const bool is_yaml = word.ends_with(".yaml") || word.ends_with(".yml");
+    if (!word.starts_with('-') && (is_yaml || word.ends_with(".properties") || next == words.begin() + 1)) {
+      (is_yaml ? arguments.yaml_files : arguments.properties_files).push_back(word);
+      continue;
+    }
     const size_t equals = std::min(word.find('='), word.size());
     const std::string name = word == "-h" ? "--help" : word.substr(0, equals);
     const auto* option = std::ranges::find(kDaemonOptions, name, &DaemonOption::name);
@@ -85,7 +94,8 @@ Result<DaemonArguments> parse_daemon_arguments(const Words& words) {
 }
 
 std::string daemon_help() {
-  std::string text = "A Kafka-compatible message broker\nUsage: tributaryd [OPTIONS]\n\nOptions:\n";
+  std::string text =
+      "A Kafka-compatible message broker\nUsage: tributaryd [server.properties] [OPTIONS]\n\nOptions:\n";
   for (const auto& [name, field, help] : kDaemonOptions)
     text += fmt::format("  {:<28}{}\n", fmt::format("{}{}", name, kTypeOfField[field.index()]), help);
   return text;

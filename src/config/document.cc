@@ -118,6 +118,9 @@ and `--set name=value`. Files of one kind are merged in order; properties overri
 are changed in the running cluster override all of them. If the configuration is invalid, the start fails with exit code 78 and
 lists all errors. `--check-config` does the same check without a start.
 
+`tributaryd server.properties --override name=value` works as with Kafka. Without any of these, the settings can come from
+[the variables of Kafka's images](../start/kafka-image.md#how-variables-become-settings).
+
 The names are Kafka's. In YAML a dot may be written as nesting:
 
 ```yaml

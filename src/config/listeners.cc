@@ -130,9 +130,12 @@ class Resolver {
     for (Listener& listener : all)
       (is_controller(listener.name) ? result_.controller_advertised : result_.advertised)
           .push_back(std::move(listener));
-    for (const Listener& listener : result_.bind)
-      if (is_controller(listener.name) && !find(result_.controller_advertised, listener.name))
-        result_.controller_advertised.push_back(listener);
+    for (Listener listener : result_.bind) {
+      if (!is_controller(listener.name) || find(result_.controller_advertised, listener.name)) continue;
+      if (listener.host == "0.0.0.0" || listener.host == "::")
+        listener.host.clear();  // the host name, as in Kafka
+      result_.controller_advertised.push_back(std::move(listener));
+    }
     // Nodes use the first of controller.listener.names.
     std::ranges::sort(result_.controller_advertised, {}, [this](const Listener& one) {
       return std::ranges::find(result_.controller, one.name);

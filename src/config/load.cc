@@ -1,6 +1,7 @@
 #include "tributary/config/load.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <boost/nowide/utf/utf.hpp>
 #include <cerrno>
@@ -8,6 +9,7 @@
 #include <cstdlib>
 
 #include "collect.h"
+#include "kafka_variables.h"
 #include "marathon.h"
 #include "own_address.h"
 #include "quorum.h"
@@ -30,7 +32,8 @@ constexpr size_t kMostMessages = 100;
 
 Result<std::string> read_whole_file(const std::string& path) {
   const auto refused = [&](const char* what) {
-    return fail(Errc::kIo, fmt::format("{} {}: {}", what, path, std::strerror(errno)));
+    return fail(errno == ENOENT ? Errc::kNotFound : Errc::kIo,
+                fmt::format("{} {}: {}", what, path, std::strerror(errno)));
   };
   const std::unique_ptr<FILE, int (*)(FILE*)> file(std::fopen(path.c_str(), "re"), &std::fclose);
   if (!file) return refused("cannot open");
@@ -48,6 +51,13 @@ Result<std::string> read_whole_file(const std::string& path) {
 std::optional<std::string> real_variable(const std::string& name) {
   const char* value = std::getenv(name.c_str());
   return value ? std::optional<std::string>(value) : std::nullopt;
+}
+
+std::vector<std::string> real_variable_names() {
+  std::vector<std::string> names;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    names.emplace_back(*entry, std::strcspn(*entry, "="));
+  return names;
 }
 
 std::optional<std::string> refusal_of(std::string_view name, std::string_view value) {
@@ -127,6 +137,13 @@ void check_together(LoadResult& result, const Surroundings& surroundings) {
     result.warnings.push_back(fmt::format("{}: {}", place_of(doubt), doubt.text));
 }
 
+void load_kafka_override(std::string_view assignment, Collector& collector) {
+  const size_t equals = assignment.find('=');
+  if (equals == std::string_view::npos)
+    return collector.error("--override", fmt::format("expected name=value, got \"{}\"", assignment));
+  load_property(trim(assignment.substr(0, equals)), assignment.substr(equals + 1), "--override", collector);
+}
+
 void load_yaml_files(const std::vector<std::string>& paths, const Surroundings& surroundings,
                      Collector& collector) {
   each_file(paths, Utf16::kDecoded, surroundings, collector,
@@ -204,16 +221,18 @@ void load_properties(const std::string& path, std::string_view text, const Surro
   std::vector<Property> properties = parse_properties(text);
   if (const Status resolved = resolve_providers(properties, surroundings); !resolved)
     return collector.error(path, resolved.error().message);
-  for (const Property& property : properties) {
-    const std::string where = fmt::format("{}:{}", path, property.line);
-    const Setting* setting = setting_of(property.key);
-    if (setting) {
-      collector.assign(property.key, *setting, property.value, Syntax::kPlain, {Source::kProperties, where});
-    } else if (auto refusal = refusal_of(property.key, property.value)) {
-      collector.error(where, *std::move(refusal));
-    } else {
-      collector.warn(where, fmt::format("{} (ignored)", collector.unknown_setting(property.key)));
-    }
+  for (const Property& property : properties)
+    load_property(property.key, property.value, fmt::format("{}:{}", path, property.line), collector);
+}
+
+void load_property(std::string_view name, std::string_view value, const std::string& where,
+                   Collector& collector) {
+  if (const Setting* setting = setting_of(name)) {
+    collector.assign(name, *setting, value, Syntax::kPlain, {Source::kProperties, where});
+  } else if (auto refusal = refusal_of(name, value)) {
+    collector.error(where, *std::move(refusal));
+  } else {
+    collector.warn(where, fmt::format("{} (ignored)", collector.unknown_setting(name)));
   }
 }
 
@@ -234,7 +253,19 @@ void load_override(std::string_view assignment, Collector& collector) {
     collector.warn(where, fmt::format("{} is given more than once; only the last value counts", name));
 }
 
-Surroundings real_surroundings() { return {read_whole_file, real_variable, is_own_address}; }
+Surroundings real_surroundings() {
+  return {read_whole_file, real_variable, is_own_address, real_variable_names};
+}
+
+Sources or_kafka_variables(Sources given, const std::string& default_file, const Surroundings& surroundings) {
+  if (!given.yaml_files.empty() || !given.properties_files.empty() || !given.overrides.empty() ||
+      !given.kafka_overrides.empty())
+    return given;
+  if (!default_file.empty()) given.properties_files = mounted_properties(surroundings);
+  given.has_kafka_variables = !given.properties_files.empty() || variables_describe_a_node(surroundings);
+  if (!given.has_kafka_variables && !default_file.empty()) given.yaml_files = {default_file};
+  return given;
+}
 
 LoadResult load(const Sources& sources, const Surroundings& surroundings) {
   Declarations dropped;
@@ -259,6 +290,9 @@ LoadResult load(const Sources& sources, const Surroundings& surroundings, Declar
             [&](const std::string& path, std::string_view text) {
               load_properties(path, text, surroundings, collector);
             });
+  sources.has_kafka_variables ? load_kafka_variables(surroundings, collector)
+                              : warn_of_kafka_variables(surroundings, collector);
+  for (const std::string& assignment : sources.kafka_overrides) load_kafka_override(assignment, collector);
   for (const std::string& assignment : sources.overrides) load_override(assignment, collector);
   share_identity(result.values);
   if (const Status advertised = advertise_by_marathon(result.values, surroundings); !advertised)

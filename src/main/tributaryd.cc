@@ -41,7 +41,9 @@ using config::DaemonArguments;
 constexpr std::string_view kVersion = TRIBUTARY_VERSION;
 
 config::Sources sources_of(const DaemonArguments& arguments) {
-  return {arguments.yaml_files, arguments.properties_files, arguments.overrides};
+  return config::or_kafka_variables(
+      {arguments.yaml_files, arguments.properties_files, arguments.overrides, arguments.kafka_overrides},
+      arguments.default_file, config::real_surroundings());
 }
 
 struct Loaded : config::LoadResult {
@@ -172,10 +174,16 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
     return exit_code_of(started.error());
   }
   spdlog::info("tributaryd {} ready", kVersion);
+  if (sources_of(arguments).has_kafka_variables)
+    spdlog::info(
+        "for tools that wait for Kafka's log: [KafkaServer id={}] started, Kafka Server started, "
+        "Transitioning from RECOVERY to RUNNING",
+        raw(broker.node_id()));
   say_ready(arguments.ready_fd);
   signals.wait_for_stop([&] { reload(sources_of(arguments), values, broker, admin_port); });
   wait_for_safe_stop(broker, std::chrono::milliseconds(values.get_long("safe.shutdown.timeout.ms")),
                      failure.get_future());
+  if (values.get_long("safe.shutdown.timeout.ms") > 0) end_if_hung(broker);
   spdlog::info("stopping");
   const Status closed = broker.stop();
   admin_port.stop();

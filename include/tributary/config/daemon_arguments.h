@@ -8,7 +8,8 @@
 namespace tributary::config {
 
 struct DaemonArguments {
-  std::vector<std::string> yaml_files, properties_files, overrides;
+  std::vector<std::string> yaml_files, properties_files, overrides, kafka_overrides;
+  std::string default_file;
   bool help = false;
   bool version = false;
   bool check_config = false;

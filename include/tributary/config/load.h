@@ -1,5 +1,5 @@
-// Reads the configuration: YAML files, then properties files, then --set; later ones override earlier ones.
-// Collects all errors instead of stopping at the first.
+// Reads the configuration: YAML files, then properties files, then Kafka's variables or --override, then
+// --set; later ones override earlier ones. Collects all errors instead of stopping at the first.
 #pragma once
 #include <functional>
 #include <optional>
@@ -31,14 +31,22 @@ struct Surroundings {
   std::function<std::optional<std::string>(const std::string& name)> environment;
   // Whether `host` is an address of this machine, as seen from this process.
   std::function<bool(const std::string& host)> is_own_address = [](const std::string&) { return true; };
+  std::function<std::vector<std::string>()> variable_names = [] { return std::vector<std::string>(); };
 };
 Surroundings real_surroundings();
 
 struct Sources {
   std::vector<std::string> yaml_files;
   std::vector<std::string> properties_files;
-  std::vector<std::string> overrides;  // "log.segment.bytes=64MiB"
+  std::vector<std::string> overrides;             // "log.segment.bytes=64MiB"
+  std::vector<std::string> kafka_overrides = {};  // these are read like lines of a properties file
+  bool has_kafka_variables = false;
 };
+
+// Returns `given`, unless that is empty. Then KAFKA_* variables configure the node if they describe one, and
+// else `default_file`. With that file, which means in the image, a server.properties also counts that is
+// mounted where Kafka's images expect it.
+Sources or_kafka_variables(Sources given, const std::string& default_file, const Surroundings& surroundings);
 
 LoadResult load(const Sources& sources, const Surroundings& surroundings);
 

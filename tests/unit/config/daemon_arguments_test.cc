@@ -39,6 +39,15 @@ TEST(DaemonArguments, Values_FollowABlankOrAnEqualsSign) {
 TEST(DaemonArguments, Mistakes_AreNamed) {
   EXPECT_EQ(complaint_about({"--confg"}), "The following argument was not expected: --confg");
   EXPECT_EQ(complaint_about({"--adopt-check", "a", "b"}), "The following argument was not expected: b");
+}
+
+TEST(DaemonArguments, KafkasCommandLine_IsRead) {
+  const auto arguments = parse_daemon_arguments({"server.conf", "--override", "a=1", "--override", "b=2",
+                                                 "--check-config", "own.yaml"})
+                             .value();
+  EXPECT_EQ(arguments.properties_files, Words{"server.conf"});
+  EXPECT_EQ(arguments.kafka_overrides, Words({"a=1", "b=2"}));
+  EXPECT_EQ(arguments.yaml_files, Words{"own.yaml"});
   EXPECT_EQ(complaint_about({"--config"}), "--config needs a value");
   EXPECT_EQ(complaint_about({"--ready-fd", "x"}), "Could not convert: --ready-fd = x");
   EXPECT_EQ(complaint_about({"--rebuild-quorum", "--dry-run=perhaps"}),

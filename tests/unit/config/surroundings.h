@@ -22,7 +22,13 @@ struct FakeMachine {
               const auto found = environment.find(name);
               return found == environment.end() ? std::nullopt : std::optional(found->second);
             },
-            [this](const std::string& host) { return host == address; }};
+            [this](const std::string& host) { return host == address; },
+            [this] {
+              std::vector<std::string> names;
+              names.reserve(environment.size());
+              for (const auto& [name, value] : environment) names.push_back(name);
+              return names;
+            }};
   }
 
   LoadResult yaml(const std::string& text) {
