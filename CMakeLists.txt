@@ -40,8 +40,10 @@ tributary_room(core/storage FOLDERS fs segment cleaner log ALONE posix_file_syst
 tributary_room(core/quorum COLD LINKS tributary_storage)
 tributary_room(core/replica LINKS tributary_storage)
 tributary_room(core/telemetry COLD LINKS tributary_wire)
+tributary_room(core/placement LINKS tributary_base)
 tributary_room(core/control COLD FOLDERS image plans controller
-               LINKS tributary_quorum tributary_config tributary_security tributary_crypto tributary_telemetry nlohmann_json::nlohmann_json)
+               LINKS tributary_quorum tributary_config tributary_security tributary_crypto tributary_telemetry tributary_placement
+                     nlohmann_json::nlohmann_json)
 tributary_room(core/coordinator COLD LINKS tributary_wire rocksdb)
 tributary_room(core/share LINKS tributary_coordinator)
 tributary_room(core/group FOLDERS modern consumer streams share LINKS tributary_share)

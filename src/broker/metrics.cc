@@ -25,6 +25,8 @@
 #include "shard/shard.h"
 #include "transactions/shard_transactions.h"
 #include "tributary/admin/prometheus.h"
+#include "tributary/base/node_ids.h"
+#include "tributary/control/racks.h"
 
 namespace tributary::broker {
 namespace {
@@ -300,19 +302,12 @@ void show_partitions(MetricSink& sink, const std::vector<PartitionNumbers>& part
 
 // Counts partitions without a leader, and those whose replicas share racks although there are enough racks.
 std::pair<size_t, size_t> count_troubled(const control::Image& image) {
-  std::set<std::string> racks;
-  std::map<NodeId, std::string> rack_of;
-  for (const auto& [id, broker] : image.brokers()) {
-    rack_of[id] = broker->rack.value_or("");
-    racks.insert(rack_of[id]);
-  }
+  const placement::Racks racks = control::racks_of(image);
   size_t offline = 0, crowded = 0;
   image.for_each_topic([&](const control::TopicPtr& topic) {
     for (const auto& partition : topic->partitions) {
       offline += partition.leader == kNoNode;
-      std::set<std::string> here;
-      for (const NodeId id : partition.replicas) here.insert(rack_of[id]);
-      crowded += here.size() < std::min(racks.size(), partition.replicas.size());
+      crowded += partition.adding_replicas.empty() && racks.can_spread(raw_ids(partition.replicas));
     }
   });
   return {offline, crowded};

@@ -117,6 +117,11 @@ constexpr Setting kRows[] = {
     {.name = "allow_unserved_transactions", .type = kBoolean, .default_value = "false", .standing = Standing::kIgnored,
      .own = true, .listed = false,
      .doc = "Has no effect: this version supports transactions. Files of older versions may have it."},
+    {.name = "balance.mode", .type = kString, .default_value = "spares", .allowed = "spares|heal",
+     .scope = kClusterWide, .own = true, .listed = false,
+     .doc = "Which brokers take over the replicas of a lost one. `spares`: only an empty broker of its rack. `heal`: "
+            "if there is none, the other brokers of its rack. A new cluster stores `heal` as its cluster-wide "
+            "value, unless the controller's file has this setting."},
     {.name = "broker.reachability.timeout.ms", .type = kLong, .unit = kMilliseconds, .default_value = "60000",
      .allowed = "[0,]", .own = true, .listed = false,
      .doc = "How long a starting broker stays fenced while other brokers cannot connect to the host name that it "
@@ -162,8 +167,8 @@ constexpr Setting kRows[] = {
      .doc = "Minimum severity of log messages."},
     {.name = "lost.broker.replacement.delay.ms", .type = kLong, .unit = kMilliseconds,
      .default_value = "600000", .allowed = "[0,]", .own = true, .listed = false,
-     .doc = "When a broker has been gone for this long, a new broker without replicas in the same rack takes over "
-            "its replicas, and its place among the controllers. 0: never."},
+     .doc = "When a broker has been gone for this long, other brokers of its rack take over its replicas (see "
+            "`balance.mode`), and its place among the controllers. 0: never."},
     {.name = "marathon.env_vars_prefix", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Value of Marathon's `--env_vars_prefix`, with which HOST and PORT begin in the environment."},
     {.name = "max.active.groups.per.partition", .type = kInt, .default_value = "20000", .allowed = "[1,]",
@@ -201,10 +206,18 @@ constexpr Setting kRows[] = {
     {.name = "rack.spread.max.bytes.per.second", .type = kLong, .unit = kBytes, .default_value = "52428800",
      .allowed = "[1,]", .scope = kClusterWide, .reloadable = true, .own = true, .listed = false,
      .doc = "How fast a broker copies the replicas that the controller moves to its rack, because they had to share "
-            "another one. It must be higher than the rate at which these partitions are written."},
+            "another one. What is written to these partitions meanwhile does not count."},
     {.name = "readiness.catch.up.timeout.ms", .type = kLong, .unit = kMilliseconds, .default_value = "300000",
      .allowed = "[0,]", .own = true, .listed = false,
      .doc = "How long after a start `/readyz` waits for the replicas of the broker to be in sync."},
+    {.name = "reassignment.max.bytes.per.second", .type = kLong, .unit = kBytes, .default_value = "52428800",
+     .allowed = "[1,]", .scope = kClusterWide, .reloadable = true, .own = true, .listed = false,
+     .doc = "How fast a broker copies the replicas that are moved to it. What is written to these partitions "
+            "meanwhile does not count."},
+    {.name = "reassignment.max.concurrent.copies", .type = kInt, .default_value = "2", .allowed = "[1,1000]",
+     .scope = kClusterWide, .reloadable = true, .own = true, .listed = false,
+     .doc = "How many of the replicas that are moved to a broker it copies at a time. Those that lack less than "
+            "64 MiB do not count."},
     {.name = "region", .type = kString, .own = true, .listed = false,
      .doc = "Name of the region of this cluster, for logs and metrics."},
     {.name = "safe.shutdown.timeout.ms", .type = kInt, .unit = kMilliseconds, .default_value = "0",

@@ -69,7 +69,7 @@ tributary_test(txn_sim txn_sim --first 1 --seeds 300)
 # Three of these programs again, with faults behind switches. Only the files that have one are compiled again; the linker finds their
 # functions first, and ignores those in the rooms' libraries.
 set(switches ${CMAKE_CURRENT_SOURCE_DIR}/planted-switches)
-foreach(room quorum control txn)
+foreach(room quorum placement control txn)
   file(GLOB_RECURSE sources ${CMAKE_SOURCE_DIR}/src/core/${room}/*.cc)
   list(APPEND originals ${sources})
   set(copy ${CMAKE_CURRENT_BINARY_DIR}/planted_${room}.cc)

@@ -24,7 +24,7 @@ CPP = (".cc", ".h")
 TEXT = CPP + (".py", ".md", ".yaml", ".yml", ".txt", ".cmake", ".sh", ".json", "")
 ASIO_ROOMS = {"admin", "net", "broker", "main"}
 CORE_ROOMS = {"wire", "security", "storage", "quorum", "replica", "control", "coordinator", "group", "txn", "link", "formats", "archive",
-              "reports", "declared", "telemetry"}
+              "reports", "declared", "telemetry", "placement"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]', re.M)
 ASIO = re.compile(r"^(boost/(asio|beast)|asio[./])")
 SLEEP = re.compile(r"\b(sleep_for|sleep_until|usleep|nanosleep|sleep)\s*\(")

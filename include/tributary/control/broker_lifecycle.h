@@ -96,6 +96,10 @@ class BrokerLifecycle {
     bytes_ = bytes;
     inodes_ = inodes;
   }
+  // Of the log directories. No replicas are moved to a broker that lacks the room.
+  void set_space(uint64_t capacity, uint64_t free) {
+    space_ = std::to_string(capacity) + ' ' + std::to_string(free);
+  }
   // What the logs of partitions without a leader have. Heartbeats tell it until the controller has it.
   void set_log_ends(std::vector<LogEnd> logs, int64_t now_ms);
   // A log lacks records, so the registration must not say that the last process has stopped cleanly.
@@ -136,6 +140,7 @@ class BrokerLifecycle {
   std::vector<uint8_t> told_log_ends_;
   std::string told_bytes_;
   std::string told_inodes_;
+  std::string space_, told_space_;
   std::string told_allowance_;
   int64_t asked_ms_ = 0;
   int64_t allowance_ms_ = 0;

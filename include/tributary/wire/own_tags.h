@@ -13,6 +13,9 @@ inline constexpr uint32_t kOwnTag = 10'000;
 inline constexpr uint32_t kInodesTag = 10'001;  // in heartbeats
 // In heartbeats, a decimal number: the broker's delays add so many ms to its timeouts.
 inline constexpr uint32_t kAllowanceTag = 10'002;
+// In heartbeats, two decimal numbers with a blank between: all bytes and the free bytes of the log
+// directories.
+inline constexpr uint32_t kSpaceTag = 10'003;
 // In Fetch and ListOffsets, without a value: the client wants all that the archive has, whatever the topic's
 // retention.
 inline constexpr uint32_t kWholeArchiveTag = 10'010;

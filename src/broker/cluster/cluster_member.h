@@ -60,6 +60,7 @@ class ClusterMember {
   void set_cordoned_directories(std::vector<Uuid> ids);
   void set_full_directories(const std::vector<Uuid>& ids);
   void set_disk_use(uint64_t bytes, uint64_t inodes) { life_.set_disk_use(bytes, inodes); }
+  void set_space(uint64_t capacity, uint64_t free) { life_.set_space(capacity, free); }
   void set_log_ends(std::vector<control::LogEnd> logs);
   // A log lacks records. To be called before set_ready().
   void disown_clean_shutdown() { life_.disown_clean_shutdown(); }

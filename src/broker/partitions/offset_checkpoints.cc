@@ -49,6 +49,7 @@ struct OffsetCheckpoints::Round {
   std::vector<const LogDirectory*> failed;
   std::atomic<uint64_t> bytes{0};  // of all logs
   uint64_t inodes = UINT64_MAX;
+  storage::SpaceInfo space;
 
   bool has_written(const Offsets& offsets) const {
     return std::ranges::none_of(failed, [&](const LogDirectory* directory) {
@@ -133,7 +134,7 @@ void OffsetCheckpoints::write_round(const std::shared_ptr<Round>& round) {
   TRIBUTARY_ASSERT(std::ranges::count(round->all, nullptr) == 0,
                    "the logs of a shard would lose their checkpoints");
   write_forgotten();
-  round->inodes = inodes_for(round->all);
+  measure_disks(*round);
   const int64_t now_ns = node_.clock.monotonic_ns();
   if (written_ == round->all && now_ns - written_ns_ < kLongestRestNs) return end_round(round, {});
   const Status outcome = write_all(*round);
@@ -142,13 +143,14 @@ void OffsetCheckpoints::write_round(const std::shared_ptr<Round>& round) {
   tell_shards(round, outcome);
 }
 
-uint64_t OffsetCheckpoints::inodes_for(const AllOffsets& all) const {
+void OffsetCheckpoints::measure_disks(Round& round) const {
   std::vector<std::string> paths;
   for (size_t i = 0; i < directories_.size(); ++i)
     if (!service_.log_dir_failures->has_failed(i)) paths.push_back(directories_[i]->path());
   uint64_t logs = 0;
-  for (const ShardOffsets& shard : all) logs += shard->size();
-  return control::count_inodes(service_.manager->file_system(), paths, logs);
+  for (const ShardOffsets& shard : round.all) logs += shard->size();
+  round.inodes = control::count_inodes(service_.manager->file_system(), paths, logs);
+  round.space = control::count_space(service_.manager->file_system(), paths);
 }
 
 void OffsetCheckpoints::write_forgotten() const {
@@ -215,6 +217,7 @@ void OffsetCheckpoints::end_round(const std::shared_ptr<Round>& round, const Sta
   net::post(node_.control, [this, round, outcome] {
     TRIBUTARY_ASSERT(under_way_);
     service_.cluster.member->set_disk_use(round->bytes, round->inodes);
+    service_.cluster.member->set_space(round->space.total_bytes, round->space.usable_bytes);
     for (const auto& [then, log] : round->served) then(log && round->has_written(*log) ? Status{} : outcome);
     next_round();
   });

@@ -49,7 +49,7 @@ class OffsetCheckpoints {
 
   void next_round();
   void write_round(const std::shared_ptr<Round>& round);
-  uint64_t inodes_for(const AllOffsets& all) const;
+  void measure_disks(Round& round) const;
   void write_forgotten() const;
   Status write_all(Round& round) const;
   void tell_shards(const std::shared_ptr<Round>& round, const Status& outcome);

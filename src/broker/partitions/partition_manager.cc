@@ -412,6 +412,8 @@ void PartitionManager::set_limits() {
   service_.leader_throttle.set_rate(rate("leader.replication.throttled.rate"));
   service_.follower_throttle.set_rate(rate("follower.replication.throttled.rate"));
   service_.spread_throttle.set_rate(rate("rack.spread.max.bytes.per.second"));
+  service_.move_throttle.set_rate(rate("reassignment.max.bytes.per.second"));
+  service_.copy_slots.set_count(static_cast<size_t>(rate("reassignment.max.concurrent.copies")));
   std::string overrides =
       control::broker_text(*image_, *node_.values, node_.node_id, "max.connections.per.ip.overrides");
   // To apply them takes time, because they can have host names.

@@ -3,6 +3,7 @@
 #include "cluster/cluster_service.h"
 #include "partitions/bounded_file_system.h"
 #include "partitions/reserving_file_system.h"
+#include "shard/replication_throttle.h"
 #include "tributary/net/io_throttle.h"
 #include "tributary/replica/partition.h"
 
@@ -67,6 +68,8 @@ class PartitionService {
   net::IoThrottle leader_throttle;
   net::IoThrottle follower_throttle;
   net::IoThrottle spread_throttle;  // for replicas that the controller moves to this rack
+  net::IoThrottle move_throttle;    // for all other reassignments
+  CopySlots copy_slots;
   std::atomic<bool> start_cancelled{false};
 
  private:

@@ -77,7 +77,7 @@ void ReplicaFetcher::remove(Partition& partition) {
   // Nobody would carry the truncation out, and until then no sync counts.
   if (announced_.erase(key_of(partition)) > 0) partition.log().call_off_cut();
   beginnings_.erase(key_of(partition));
-  lags_.erase(key_of(partition));
+  behind_.erase(key_of(partition));
   throttled_.erase(key_of(partition));
   PeerFetch::remove(key_of(partition));
 }
@@ -111,22 +111,23 @@ void ReplicaFetcher::fetched(const Key& key, Partition& partition,
     beginnings_.erase(before);
   }
   const Offset lag = part.high_watermark - partition.log().end_offset();
+  size_t gained_bytes = bytes;
   if (lag > 0) {
-    lags_[key] = lag;
+    gained_bytes = behind_[key].advance(partition.log().end_offset(), lag, bytes);
   } else {
-    lags_.erase(key);
+    behind_.erase(key);
   }
   if (bytes == 0) return;
   owner.appended(partition);
-  owner.replicas().note_fetched(partition, bytes);
-  if (lag <= 0 || !owner.replicas().holds_back(partition)) return;
+  owner.replicas().note_fetched(partition, bytes, gained_bytes);
+  if (lag <= 0 || !owner.replicas().holds_back(partition, behind_[key])) return;
   throttled_.insert(key);
   back_off(key);
 }
 
 int64_t ReplicaFetcher::max_lag() const {
   int64_t most = 0;
-  for (const auto& [key, lag] : lags_) most = std::max(most, lag);
+  for (const auto& [key, progress] : behind_) most = std::max(most, progress.lag());
   return most;
 }
 
@@ -140,7 +141,7 @@ std::optional<int64_t> ReplicaFetcher::behind_since_ms(const control::Image& ima
 }
 
 bool ReplicaFetcher::held_back(const Key& key, const Partition& partition) const {
-  return throttled_.contains(key) && owner_of(key).replicas().holds_back(partition);
+  return throttled_.contains(key) && owner_of(key).replicas().holds_back(partition, behind_.at(key));
 }
 
 void ReplicaFetcher::act(const Key& key, Partition& partition, const FetchAction& action) {

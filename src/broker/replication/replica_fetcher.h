@@ -6,6 +6,7 @@
 
 #include "replication/peer_fetch.h"
 #include "replication/truncation_queue.h"
+#include "shard/replication_throttle.h"
 #include "tributary/control/image.h"
 
 namespace tributary::broker {
@@ -53,7 +54,7 @@ class ReplicaFetcher final : public PeerFetch {
   const NodeId leader_;
   std::optional<FencedFetch> last_fenced_;
   std::map<Key, TruncationQueue::Beginning> beginnings_;  // of logs that the leader has not answered for
-  std::map<Key, int64_t> lags_;                           // of those that had not caught up at the last fetch
+  std::map<Key, CatchUpProgress> behind_;                 // those that had not caught up at the last fetch
   std::set<Key> throttled_;                               // those of them whose rate was used up
   std::set<Key> announced_;                               // those whose truncation has not begun yet
 };

@@ -7,6 +7,7 @@
 #include "partitions/partition_service.h"
 #include "shard/shard.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/node_ids.h"
 
 namespace tributary::broker {
 
@@ -15,13 +16,6 @@ namespace {
 constexpr std::chrono::milliseconds kClosing{1};     // of all connections of a process that has ended
 constexpr std::chrono::milliseconds kElection{300};  // of new leaders, if the controllers notice the end
 constexpr int kChangeLines = 30;                     // a second
-
-std::vector<int32_t> raw_ids(const std::vector<NodeId>& ids) {
-  std::vector<int32_t> numbers;
-  numbers.reserve(ids.size());
-  for (const NodeId id : ids) numbers.push_back(raw(id));
-  return numbers;
-}
 
 std::string describe_role(const replica::Partition& partition) {
   const int32_t epoch = raw(partition.leader_epoch());
@@ -245,12 +239,20 @@ net::IoThrottle* ShardReplicas::follower_throttle(const replica::Partition& part
   if (std::ranges::count(partition.state().isr, self()) > 0) return nullptr;
   const control::TopicPtr topic = shard_.image()->find_topic(partition.topic_id());
   const auto index = static_cast<size_t>(partition.name().partition);
-  return topic && is_spread_to(topic->partitions.at(index), self()) ? &partitions.spread_throttle : nullptr;
+  const auto min_insync = static_cast<size_t>(partition.log().config().min_insync_replicas);
+  if (!topic || !can_wait_for(topic->partitions.at(index), self(), min_insync)) return nullptr;
+  return topic->partitions[index].may_spread ? &partitions.spread_throttle : &partitions.move_throttle;
 }
 
-bool ShardReplicas::holds_back(const replica::Partition& partition) const {
+bool ShardReplicas::holds_back(const replica::Partition& partition, const CatchUpProgress& progress) const {
   net::IoThrottle* throttle = follower_throttle(partition);
-  return throttle != nullptr && throttle->is_busy(shard_.now_ns());
+  if (throttle == nullptr) return false;
+  if (throttle == &partitions_.follower_throttle || !progress.lacks_much()) {
+    partitions_.copy_slots.give_back(partition.topic_id(), partition.name().partition);
+  } else if (!partitions_.copy_slots.take(partition.topic_id(), partition.name().partition, now_ms())) {
+    return true;
+  }
+  return throttle->is_busy(shard_.now_ns());
 }
 
 void ShardReplicas::note_sent(const replica::Partition& partition, size_t bytes) {
@@ -260,8 +262,10 @@ void ShardReplicas::note_sent(const replica::Partition& partition, size_t bytes)
     partitions_.leader_throttle.delay_ns(bytes, shard_.now_ns());
 }
 
-void ShardReplicas::note_fetched(const replica::Partition& partition, size_t bytes) const {
-  if (net::IoThrottle* throttle = follower_throttle(partition)) throttle->delay_ns(bytes, shard_.now_ns());
+void ShardReplicas::note_fetched(const replica::Partition& partition, size_t bytes,
+                                 size_t gained_bytes) const {
+  if (net::IoThrottle* throttle = follower_throttle(partition))
+    throttle->delay_ns(throttle == &partitions_.follower_throttle ? bytes : gained_bytes, shard_.now_ns());
 }
 
 // A client whose connection to a leader has broken asks for metadata at once. The system may still be closing

@@ -60,10 +60,11 @@ class ShardReplicas final : public ReplicaRoles {
   // Returns true if `follower` gets no records now, because it is behind and the throttled rate is used up.
   bool holds_back(const replica::Partition& partition, NodeId follower) const;
   // The same for this replica: it is behind and fetches nothing now.
-  bool holds_back(const replica::Partition& partition) const;
+  bool holds_back(const replica::Partition& partition, const CatchUpProgress& progress) const;
   void note_sent(const replica::Partition& partition, size_t bytes);
   void note_refused(const storage::TopicPartition& name, NodeId follower, wire::ErrorCode error);
-  void note_fetched(const replica::Partition& partition, size_t bytes) const;
+  // `gained_bytes` of them have brought the replica closer to its leader.
+  void note_fetched(const replica::Partition& partition, size_t bytes, size_t gained_bytes) const;
 
   void set_standing(replica::Standing standing) override;
   // True if other brokers know that this one is fenced, and its own metadata does not say so yet.

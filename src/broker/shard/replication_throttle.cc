@@ -50,11 +50,43 @@ TopicThrottles throttles_of(const control::Image& image, std::string_view topic,
   return {read("leader.replication.throttled.replicas"), read("follower.replication.throttled.replicas")};
 }
 
-bool is_spread_to(const control::PartitionImage& partition, NodeId self) {
-  const auto is_added = [&](NodeId id) { return std::ranges::count(partition.adding_replicas, id) > 0; };
-  const auto is_in_sync = [&](NodeId id) { return std::ranges::count(partition.isr, id) > 0; };
-  return partition.may_spread && is_added(self) &&
-         std::ranges::all_of(partition.replicas, [&](NodeId id) { return is_added(id) || is_in_sync(id); });
+bool can_wait_for(const control::PartitionImage& partition, NodeId self, size_t min_insync) {
+  const size_t copies = partition.replicas.size() - partition.adding_replicas.size();
+  return std::ranges::count(partition.adding_replicas, self) > 0 &&
+         partition.isr.size() >= std::min(copies, std::max<size_t>(min_insync, 2));
+}
+
+size_t CatchUpProgress::advance(Offset end, Offset lag, size_t bytes) {
+  constexpr double kMuchBytes = 64 << 20;
+  const bool is_first = end_ < 0;
+  const Offset fetched = end - std::exchange(end_, end);
+  lag_ = lag;
+  if (is_first) least_lag_ = lag;
+  if (is_first || fetched <= 0) return bytes;
+  const double bytes_per_offset = static_cast<double>(bytes) / static_cast<double>(fetched);
+  lacks_much_ = static_cast<double>(lag) * bytes_per_offset > kMuchBytes;
+  const Offset gained = std::clamp<Offset>(least_lag_ - lag, 0, fetched);
+  least_lag_ = std::min(least_lag_, lag);
+  return static_cast<size_t>(static_cast<double>(gained) * bytes_per_offset);
+}
+
+void CopySlots::set_count(size_t count) {
+  const Lock lock(mutex_);
+  if (std::exchange(count_, count) > count) asked_ms_.clear();
+}
+
+bool CopySlots::take(const Uuid& topic, int32_t partition, int64_t now_ms) {
+  constexpr int64_t kLeaseMs = 5000;
+  const Lock lock(mutex_);
+  std::erase_if(asked_ms_, [&](const auto& slot) { return now_ms - slot.second > kLeaseMs; });
+  if (asked_ms_.size() >= count_ && !asked_ms_.contains({topic, partition})) return false;
+  asked_ms_[{topic, partition}] = now_ms;
+  return true;
+}
+
+void CopySlots::give_back(const Uuid& topic, int32_t partition) {
+  const Lock lock(mutex_);
+  asked_ms_.erase({topic, partition});
 }
 
 }  // namespace tributary::broker

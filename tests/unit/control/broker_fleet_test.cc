@@ -1,6 +1,7 @@
 // Many brokers at once, brokers that are lost, and racks that come.
 #include "core/control/controller/snapshot_records.h"
-#include "core/control/plans/placement.h"
+#include "tributary/base/node_ids.h"
+#include "tributary/control/racks.h"
 #include "tributary/wire/own_tags.h"
 
 #include "quorum_controller_fixture.h"
@@ -122,6 +123,11 @@ TEST_F(BrokerFleet, NewBroker_TakesOverAlthoughItGotReplicasOfANewTopic) {
 }
 
 TEST_F(BrokerFleet, BrokerThatWasEmptyDuringAnEarlierAbsence_TakesNothingOver) {
+  wire::IncrementalAlterConfigsRequest only_spares;
+  only_spares.resources.emplace_back().resource_type = static_cast<int8_t>(ResourceType::kBroker);
+  only_spares.resources[0].configs.push_back({"balance.mode", 0, "spares", {}});
+  ASSERT_EQ(ask<wire::IncrementalAlterConfigsResponse>(only_spares)->responses[0].error_code,
+            ErrorCode::kNone);
   start_in(1, "a"), start_in(2, "b"), start_in(3, "c"), start_in(4, "a");
   create("t");
   live({2, 3, 4}, 5000);
@@ -222,7 +228,7 @@ TEST_F(BrokerFleet, RackThatJoinsLater_TakesReplicasThatHadToShareOne) {
   EXPECT_NE(moving.removing_replicas[0], before.front()) << "the preferred leader stays";
   altered(alter(raw(moving.leader), "placed", {1, 2, 3, 4}));
   EXPECT_EQ(partition("placed").replicas.size(), 3u);
-  EXPECT_FALSE(share_rack(*image(), partition("placed").replicas));
+  EXPECT_FALSE(racks_of(*image()).is_crowded(raw_ids(partition("placed").replicas)));
   EXPECT_EQ(partition("assigned").replicas, nodes({1, 2, 3}));
 }
 

@@ -5,19 +5,13 @@
 namespace tributary::control {
 namespace {
 
-std::vector<PlacementBroker> brokers_in(const std::vector<std::string>& racks) {
-  std::vector<PlacementBroker> brokers;
-  for (size_t i = 0; i < racks.size(); ++i) {
-    brokers.push_back({NodeId{static_cast<int32_t>(i + 1)},
-                       racks[i].empty() ? std::nullopt : std::optional(racks[i]),
-                       false,
-                       {},
-                       {}});
-  }
+std::vector<placement::Broker> brokers_in(const std::vector<std::string>& racks) {
+  std::vector<placement::Broker> brokers;
+  for (size_t i = 0; i < racks.size(); ++i) brokers.push_back({static_cast<int32_t>(i + 1), racks[i]});
   return brokers;
 }
 
-const std::optional<std::string>& rack_of(std::span<const PlacementBroker> brokers, NodeId id) {
+const std::string& rack_of(std::span<const placement::Broker> brokers, NodeId id) {
   return brokers[static_cast<size_t>(raw(id)) - 1].rack;
 }
 
@@ -27,8 +21,8 @@ TEST(Placement, NoRacks_SpreadsLeadersAndReplicasEvenly) {
   const auto placed = place_replicas(brokers, 40, 2, random);
   ASSERT_TRUE(placed);
   for (const auto& broker : brokers) {
-    EXPECT_EQ(broker.load.leaders, 10) << raw(broker.id);
-    EXPECT_NEAR(static_cast<double>(broker.load.replicas), 20, 1) << raw(broker.id);
+    EXPECT_EQ(broker.load.leaders, 10) << broker.id;
+    EXPECT_NEAR(static_cast<double>(broker.load.replicas), 20, 1) << broker.id;
   }
   for (const auto& replicas : *placed) EXPECT_NE(replicas[0], replicas[1]);
 }
@@ -40,7 +34,7 @@ TEST(Placement, EnoughRacks_OneReplicaEach) {
     const auto placed = place_replicas(brokers, 20, 3, random);
     ASSERT_TRUE(placed);
     for (const auto& replicas : *placed) {
-      std::set<std::optional<std::string>> racks;
+      std::set<std::string> racks;
       for (const NodeId replica : replicas) racks.insert(rack_of(brokers, replica));
       ASSERT_EQ(racks.size(), 3u);
     }
@@ -62,15 +56,15 @@ TEST(Placement, PresentLoad_IsEvenedOut) {
   auto brokers = brokers_in({"", "", ""});
   brokers[0].load = {10, 10};
   Random random(4);
-  ASSERT_TRUE(place_replicas(brokers, 10, 1, random));
+  for (int topic = 0; topic < 10; ++topic) ASSERT_TRUE(place_replicas(brokers, 1, 1, random));
   EXPECT_EQ(brokers[0].load.leaders, 10);
 }
 
 TEST(Placement, EquallyManyReplicas_TheFewestBytesDecide) {
   auto brokers = brokers_in({"", "", ""});
-  brokers[0].disk.bytes = 3'000'000;
-  brokers[1].disk.bytes = 2'000'000;
-  brokers[2].disk.bytes = 4'000'000;
+  brokers[0].load.bytes = 3'000'000;
+  brokers[1].load.bytes = 2'000'000;
+  brokers[2].load.bytes = 4'000'000;
   Random random(8);
   const auto placed = place_replicas(brokers, 3, 1, random);
   ASSERT_TRUE(placed);
@@ -79,7 +73,7 @@ TEST(Placement, EquallyManyReplicas_TheFewestBytesDecide) {
 
 TEST(Placement, FencedBroker_NeverLeads) {
   auto brokers = brokers_in({"a", "b", "c"});
-  brokers[1].fenced = true;
+  brokers[1].is_running = false;
   Random random(5);
   const auto placed = place_replicas(brokers, 30, 3, random);
   ASSERT_TRUE(placed);
@@ -101,7 +95,7 @@ TEST(Placement, ImpossibleFactor_IsRefusedWithKafkasWords) {
       message(3),
       "The target replication factor of 3 cannot be reached because only 2 broker(s) are registered or some "
       "brokers have all their log directories cordoned.");
-  for (auto& broker : brokers) broker.fenced = true;
+  for (auto& broker : brokers) broker.is_running = false;
   EXPECT_EQ(message(1), "All brokers are currently fenced, or have all their log directories cordoned.");
 }
 

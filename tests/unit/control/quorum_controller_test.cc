@@ -608,7 +608,8 @@ TEST_F(QuorumControllerTest, FormattedRecords_BeginTheMetadata) {
   const ImagePtr image = replay.image();
   EXPECT_EQ(image->features().at("metadata.version"), 29);
   EXPECT_EQ(image->kept_records().size(), 1u);
-  EXPECT_EQ(*image->find_config(ResourceType::kBroker, ""), (ConfigMap{{"min.insync.replicas", "1"}}))
+  EXPECT_EQ(*image->find_config(ResourceType::kBroker, ""),
+            (ConfigMap{{"balance.mode", "heal"}, {"min.insync.replicas", "1"}}))
       << "eligible leaders need one number for all brokers";
 }
 

@@ -83,6 +83,8 @@ wire::BrokerHeartbeatRequest BrokerLifecycle::heartbeat() {
   request.unknown_tags.add(wire::kInodesTag, as_bytes(told_inodes_));
   told_allowance_ = std::to_string(allowance_ms_);
   if (allowance_ms_ > 0) request.unknown_tags.add(wire::kAllowanceTag, as_bytes(told_allowance_));
+  told_space_ = space_;
+  if (!told_space_.empty()) request.unknown_tags.add(wire::kSpaceTag, as_bytes(told_space_));
   told_log_ends_ = owes_log_ends_ ? log_ends_ : std::vector<uint8_t>();
   if (owes_log_ends_) request.unknown_tags.add(wire::kLogEndsTag, told_log_ends_);
   told_full_ = full_;

@@ -24,6 +24,7 @@
 #include "plans/error_responses.h"
 #include "plans/lost_brokers.h"
 #include "plans/node_ids.h"
+#include "plans/own_moves.h"
 #include "plans/reassign_partitions.h"
 #include "plans/registration.h"
 #include "plans/unregister_broker.h"
@@ -44,7 +45,6 @@ namespace {
 
 constexpr size_t kMostElections = 1000;  // at a time, as in Kafka
 constexpr int64_t kSpreadPauseMs = 1000;
-constexpr size_t kMostSpreading = 10;  // partitions at a time, so that the others stay fast
 constexpr int64_t kRetryMs = 100;
 constexpr int64_t kElectAgainMs = 1000;  // while partitions have no leader
 
@@ -273,8 +273,10 @@ void QuorumController::Impl::bootstrap(quorum::Moment now) {
   const auto formatted = options.read_bootstrap();
   if (formatted) {
     const int16_t elr_level = options.single_node ? 0 : 1;
-    return write_own(bootstrap_records(*formatted, elr_level, options.values->get_string(kMinInsyncReplicas)),
-                     "begin the cluster's metadata", now);
+    const bool heals = !options.single_node && !options.values->is_set(kBalanceMode);
+    return write_own(
+        bootstrap_records(*formatted, elr_level, options.values->get_string(kMinInsyncReplicas), heals),
+        "begin the cluster's metadata", now);
   }
   retry_ms = now.monotonic_ms + kRetryMs;
   options.on_note(fmt::format("cannot begin the cluster's metadata: {}", formatted.error().message));
@@ -671,8 +673,7 @@ void QuorumController::Impl::replace_lost_brokers(quorum::Moment now) {
   wire::Arena arena;
   const ImagePtr image = head;
   LostBrokers::Step step = lost_brokers.next(context(arena), sessions, now.monotonic_ms);
-  if (step.records.empty()) return;
-  options.on_note(step.note);
+  if (!step.note.empty()) options.on_note(step.note);
   write_own(std::move(step.records), "replace a broker", now);
 }
 
@@ -681,7 +682,7 @@ void QuorumController::Impl::spread_over_new_racks(quorum::Moment now) {
   if (now.monotonic_ms < next_spread_ms) return;
   wire::Arena arena;
   const ImagePtr image = head;
-  SpreadStep step = spread_replicas(context(arena), kMostSpreading);
+  MoveStep step = spread_replicas(context(arena));
   next_spread_ms = step.goes_on ? now.monotonic_ms + kSpreadPauseMs : INT64_MAX;
   write_own(std::move(step.records), "move replicas to another rack", now);
 }

@@ -8,15 +8,12 @@
 #include "tributary/control/supported_features.h"
 
 namespace tributary::control {
-namespace {
 
 bool reads_archive(const Image& image, NodeId id) {
   const auto broker = image.find_broker(id);
   return broker && std::ranges::find(broker->features, kTributaryFeature, &FeatureRange::name) !=
                        broker->features.end();
 }
-
-}  // namespace
 
 bool enables_archive(std::string_view value) {
   return config::normal_form(*config::find_topic_setting("remote.storage.enable"), value) == "true";
@@ -45,11 +42,9 @@ Checked<void> check_archive_readers(const Image& image, const ConfigMap* configs
   return {};
 }
 
-std::span<PlacementBroker> archive_readers(const Image& image, const ConfigMap* configs,
-                                           std::span<PlacementBroker> brokers) {
+std::span<placement::Broker> archive_readers(const ConfigMap* configs, std::span<placement::Broker> brokers) {
   if (!needs_archive(configs)) return brokers;
-  const auto others = std::ranges::partition(
-      brokers, [&](const PlacementBroker& broker) { return reads_archive(image, broker.id); });
+  const auto others = std::ranges::partition(brokers, &placement::Broker::reads_archive);
   return brokers.first(brokers.size() - others.size());
 }
 

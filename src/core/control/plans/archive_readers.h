@@ -9,6 +9,7 @@
 
 namespace tributary::control {
 
+bool reads_archive(const Image& image, NodeId broker);
 // Takes a value of remote.storage.enable as a client has typed it.
 bool enables_archive(std::string_view value);
 // `configs` are the topic's, or null.
@@ -18,7 +19,6 @@ Checked<void> check_archive_readers(const Image& image, const ConfigMap* configs
                                     std::span<const NodeId> replicas);
 Checked<void> check_archive_readers(const Image& image, const ConfigMap* configs, const TopicImage& topic);
 // Returns those that may have replicas of the topic. Changes the order of `brokers`.
-std::span<PlacementBroker> archive_readers(const Image& image, const ConfigMap* configs,
-                                           std::span<PlacementBroker> brokers);
+std::span<placement::Broker> archive_readers(const ConfigMap* configs, std::span<placement::Broker> brokers);
 
 }  // namespace tributary::control

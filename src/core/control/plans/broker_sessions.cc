@@ -10,6 +10,7 @@
 #include "plans/registration.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/wire/own_tags.h"
 
@@ -89,6 +90,20 @@ std::vector<EndpointImage> endpoints_of(const BrokerRegistrationRequest& request
         {std::string(listener.name), std::string(listener.host), listener.port, listener.security_protocol});
   }
   return endpoints;
+}
+
+DiskUse disk_use_in(const wire::BrokerHeartbeatRequest& request) {
+  const auto text = [&](uint32_t tag) {
+    return as_text(wire::find_own_tag(request.unknown_tags, tag).value_or(ByteView()));
+  };
+  DiskUse disk{parse_number<int64_t>(text(wire::kOwnTag)).value_or(0),
+               parse_number<uint64_t>(text(wire::kInodesTag)).value_or(UINT64_MAX),
+               full_directories_in(request)};
+  if (const auto space = split(text(wire::kSpaceTag), ' '); space.size() == 2) {
+    disk.capacity = std::max<int64_t>(parse_number<int64_t>(space[0]).value_or(0), 0);
+    disk.free = std::clamp<int64_t>(parse_number<int64_t>(space[1]).value_or(0), 0, disk.capacity);
+  }
+  return disk;
 }
 
 }  // namespace
@@ -320,12 +335,7 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
       beats_often(*broker) ? now_ms + kSuspectAfterMs + allowance_of(session) / 2 : INT64_MAX;
   quiet_until_ms_ = std::min({quiet_until_ms_, end_of(*broker), session.suspect_ms});
   session.applied = request.current_metadata_offset;
-  if (const auto bytes = wire::find_own_tag(request.unknown_tags))
-    disks_[broker->id].bytes = parse_number<int64_t>(as_text(*bytes)).value_or(0);
-  if (const auto inodes = wire::find_own_tag(request.unknown_tags, wire::kInodesTag))
-    disks_[broker->id].inodes = parse_number<uint64_t>(as_text(*inodes)).value_or(UINT64_MAX);
-  if (const auto disk = disks_.find(broker->id); disk != disks_.end())
-    disk->second.full_directories = full_directories_in(request);
+  disks_[broker->id] = disk_use_in(request);
   take_logs(context, request, planned.response);
   planned.response.is_caught_up = session.applied >= broker->epoch;
   planned.response.is_fenced = broker->fenced;

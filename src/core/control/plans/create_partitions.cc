@@ -138,8 +138,8 @@ class PartitionCreator {
                                                    const TopicImage& existing) {
     const auto factor = static_cast<int16_t>(factor_of(existing));
     const auto additional = topic.count - static_cast<int32_t>(existing.partitions.size());
-    auto placed = place_replicas(archive_readers(context_.image, configs_of(existing), brokers_), additional,
-                                 factor, context_.random);
+    auto placed = place_replicas(archive_readers(configs_of(existing), brokers_), additional, factor,
+                                 context_.random, existing.partitions);
     if (!placed)
       return refuse(ErrorCode::kInvalidReplicationFactor,
                     placed.error().message + name_drained(context_.image));
@@ -158,7 +158,7 @@ class PartitionCreator {
 
   const OperationContext& context_;
   const CreatePartitionsRequest& request_;
-  std::vector<PlacementBroker> brokers_;
+  std::vector<placement::Broker> brokers_;
   RecordVersions versions_;
   NewPartitions new_partitions_;
   std::unordered_map<std::string_view, int> times_named_;

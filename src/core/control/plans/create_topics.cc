@@ -214,8 +214,7 @@ class TopicCreator {
     const int16_t factor = topic.replication_factor == -1
                                ? static_cast<int16_t>(context_.values.get_int("default.replication.factor"))
                                : topic.replication_factor;
-    auto placed =
-        place_replicas(archive_readers(context_.image, &configs_, brokers_), count, factor, context_.random);
+    auto placed = place_replicas(archive_readers(&configs_, brokers_), count, factor, context_.random);
     if (!placed) {
       return refuse(ErrorCode::kInvalidReplicationFactor,
                     fmt::format("Unable to replicate the partition {} time(s): {}{}", factor,
@@ -270,7 +269,7 @@ class TopicCreator {
   const OperationContext& context_;
   const CreateTopicsRequest& request_;
   ConfigView view_;
-  std::vector<PlacementBroker> brokers_;
+  std::vector<placement::Broker> brokers_;
   RecordVersions versions_;
   NewPartitions new_partitions_;
   std::unordered_map<std::string_view, int> times_named_;

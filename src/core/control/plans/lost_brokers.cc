@@ -8,16 +8,17 @@
 #include "image/config_view.h"
 #include "plans/broker_changes.h"
 #include "plans/broker_sessions.h"
+#include "plans/own_moves.h"
 #include "plans/placement.h"
-#include "plans/reassign_partitions.h"
 #include "tributary/base/assert.h"
+#include "tributary/control/current_settings.h"
 #include "tributary/control/successors.h"
 #include "tributary/wire/records/metadata.h"
 
 namespace tributary::control {
 namespace {
 
-constexpr int64_t kPauseMs = 1000;
+constexpr int64_t kPauseMs = 1000, kStuckPauseMs = 30'000;
 
 // The setting of a broker that was empty while another one in its rack was gone. It takes over even if it has
 // got replicas of new topics since. As a setting, this outlasts restarts and changes of the controller.
@@ -58,33 +59,67 @@ LostBrokers::Step update_spares(const Image& image) {
 }
 
 LostBrokers::Step take_over(const OperationContext& context, const BrokerImage& lost) {
-  std::vector<PlacementBroker> brokers = placement_brokers(context);
+  std::vector<placement::Broker> brokers = placement_brokers(context);
   const auto first =
-      std::ranges::find(brokers, broker_in_place_of(context.image, lost), &PlacementBroker::id);
+      std::ranges::find(brokers, raw(broker_in_place_of(context.image, lost)), &placement::Broker::id);
   if (first != brokers.end()) std::iter_swap(brokers.begin(), first);
-  for (const PlacementBroker& broker : brokers) {
-    if (broker.fenced || broker.rack != lost.rack) continue;
-    if (broker.load.replicas > 0 && !is_spare(context.image, broker.id)) continue;
-    RecordList moves = move_replicas(context, lost.id, broker.id);
+  for (const placement::Broker& broker : brokers) {
+    const NodeId id{broker.id};
+    if (!broker.is_running || broker.rack != lost.rack.value_or("")) continue;
+    if (broker.load.replicas > 0 && !is_spare(context.image, id)) continue;
+    RecordList moves = move_replicas(context, lost.id, id);
     if (moves.empty()) continue;  // they are being moved already, or this broker cannot read the archive
     RecordList records = mark_replaced(lost);
     records.append(std::move(moves));
-    if (is_spare(context.image, broker.id)) set_spare(broker.id, false, records);
-    return {fmt::format("broker {} takes over the replicas of broker {}, which is lost", raw(broker.id),
-                        raw(lost.id)),
-            std::move(records)};
+    if (is_spare(context.image, id)) set_spare(id, false, records);
+    return {
+        fmt::format("broker {} takes over the replicas of broker {}, which is lost", broker.id, raw(lost.id)),
+        std::move(records)};
   }
   return {};
 }
 
-LostBrokers::Step replace(const OperationContext& context, const BrokerImage& lost) {
-  TRIBUTARY_ASSERT(lost.fenced, "broker {} is not lost", raw(lost.id));
-  if (context.image.load(lost.id).replicas > 0) return take_over(context, lost);
-  return {fmt::format("broker {}, which is lost, leaves the cluster: others have its replicas", raw(lost.id)),
-          unregister_broker(context, lost)};
+// If many brokers are missing, they have most likely been cut off, and the others could not bear their load.
+// A drained broker is being worked on.
+MoveStep heal(const OperationContext& context, const BrokerImage& lost) {
+  const Image& image = context.image;
+  if (is_drained(image, lost.id)) return {.records = {}, .obstacle = "it is drained"};
+  const auto missing = std::ranges::count_if(image.brokers(), [&](const auto& entry) {
+    return entry.second->fenced && image.load(entry.first).replicas > 0;
+  });
+  if (3 * missing > std::ssize(image.brokers()))
+    return {.records = {}, .obstacle = "more than a third of the brokers are missing"};
+  return heal_replicas(context, lost);
 }
 
 }  // namespace
+
+LostBrokers::Step LostBrokers::replace(const OperationContext& context, const BrokerImage& lost, Gone& gone,
+                                       int64_t now_ms) {
+  TRIBUTARY_ASSERT(lost.fenced, "broker {} is not lost", raw(lost.id));
+  if (context.image.load(lost.id).replicas == 0)
+    return {
+        fmt::format("broker {}, which is lost, leaves the cluster: others have its replicas", raw(lost.id)),
+        unregister_broker(context, lost)};
+  Step step = take_over(context, lost);
+  if (!step.records.empty() || now_ms < gone.heal_ms ||
+      broker_text(context.image, context.values, context.node, kBalanceMode) != kHealingMode)
+    return step;
+  MoveStep moves = heal(context, lost);
+  if (!moves.goes_on) {
+    gone.heal_ms = now_ms + kStuckPauseMs;
+    if (std::exchange(gone.obstacle, moves.obstacle) != moves.obstacle && !moves.obstacle.empty())
+      step.note = fmt::format("the replicas of broker {}, which is lost, stay where they are: {}",
+                              raw(lost.id), moves.obstacle);
+  }
+  if (!moves.records.empty() && !lost.replaced) {
+    step.note = fmt::format(
+        "the other brokers of its rack take over the replicas of broker {}, which is lost", raw(lost.id));
+    step.records = mark_replaced(lost);
+  }
+  step.records.append(std::move(moves.records));
+  return step;
+}
 
 bool has_lost_its_disk(const Image& image, const BrokerImage& broker) {
   const NodeId other = broker.fenced ? broker_in_place_of(image, broker) : kNoNode;
@@ -103,25 +138,25 @@ LostBrokers::Step LostBrokers::next(const OperationContext& context, const Broke
   if (now_ms < next_ms_) return {};
   next_ms_ = now_ms + kPauseMs;
   find_gone(context.image, sessions, now_ms);
-  for (const auto& [id, since_ms] : gone_since_ms_) {
-    if (now_ms - since_ms < delay_ms_) continue;
-    Step step = replace(context, *context.image.find_broker(id));
-    if (!step.records.empty()) return step;
+  for (auto& [id, gone] : gone_) {
+    if (now_ms - gone.since_ms < delay_ms_) continue;
+    Step step = replace(context, *context.image.find_broker(id), gone, now_ms);
+    if (!step.records.empty() || !step.note.empty()) return step;
   }
   return {};
 }
 
 // A broker that was stopped without replicas is not lost, unless another one has taken its place.
 void LostBrokers::find_gone(const Image& image, const BrokerSessions& sessions, int64_t now_ms) {
-  std::erase_if(gone_since_ms_, [&](const auto& entry) { return !image.find_broker(entry.first); });
+  std::erase_if(gone_, [&](const auto& entry) { return !image.find_broker(entry.first); });
   for (const auto& [id, broker] : image.brokers()) {
     // A broker that recovers its logs is fenced, but it sends heartbeats, so it is not lost.
     const bool is_gone = broker->fenced && !sessions.is_alive(*broker, now_ms);
     if (is_gone &&
         (broker->replaced || image.load(id).replicas > 0 || broker_in_place_of(image, *broker) != kNoNode)) {
-      gone_since_ms_.try_emplace(id, now_ms);
+      gone_.try_emplace(id, Gone{now_ms});
     } else {
-      gone_since_ms_.erase(id);
+      gone_.erase(id);
     }
   }
 }

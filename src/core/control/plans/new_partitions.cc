@@ -29,9 +29,20 @@ uint64_t count_inodes(storage::FileSystem& fs, std::span<const std::string> dire
   return *most + partitions * kInodesOfPartition;
 }
 
+storage::SpaceInfo count_space(storage::FileSystem& fs, std::span<const std::string> directories) {
+  storage::SpaceInfo sum;
+  for (const std::string& path : directories) {
+    const storage::SpaceInfo space = fs.space(path).value_or(storage::SpaceInfo());
+    sum.total_bytes += space.total_bytes;
+    sum.usable_bytes += space.usable_bytes;
+  }
+  return sum;
+}
+
 NewPartitions::NewPartitions(const OperationContext& context)
     : limit_(static_cast<size_t>(context.values.get_int("max.broker.partitions"))),
       brokers_(placement_brokers(context)),
+      disks_(context.disks),
       existing_(most_partitions(context.image)) {}
 
 Checked<void> NewPartitions::add(std::string_view topic, size_t count) {
@@ -48,17 +59,19 @@ Checked<void> NewPartitions::check(size_t count) const {
                               "{}.",
                               count, existing_ + added_, limit_));
   }
-  for (const PlacementBroker& broker : brokers_) {
+  for (const placement::Broker& broker : brokers_) {
+    const auto disk = disks_.find(NodeId{broker.id});
+    if (!broker.is_running || disk == disks_.end()) continue;
     const auto existing = static_cast<uint64_t>(broker.load.replicas);
-    const uint64_t inodes = broker.disk.inodes;
+    const uint64_t inodes = disk->second.inodes;
     const uint64_t free = inodes - std::min(inodes, existing * kInodesOfPartition);
-    if (broker.fenced || added * kInodesOfPartition + (existing + added) * kInodesOfSegment <= free) continue;
+    if (added * kInodesOfPartition + (existing + added) * kInodesOfSegment <= free) continue;
     return refuse(
         wire::ErrorCode::kPolicyViolation,
         fmt::format(
             "Cannot create {} partition(s): only {} inodes are free in log.dirs of broker {}. Free some, or "
             "drain that broker.",
-            count, free, raw(broker.id)));
+            count, free, broker.id));
   }
   return {};
 }

@@ -15,7 +15,8 @@ class NewPartitions {
   Checked<void> check(size_t count) const;
 
   const size_t limit_;
-  const std::vector<PlacementBroker> brokers_;
+  const std::vector<placement::Broker> brokers_;
+  const std::map<NodeId, DiskUse>& disks_;
   const size_t existing_;
   size_t added_ = 0;
 };

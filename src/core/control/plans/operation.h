@@ -18,6 +18,7 @@ struct DiskUse {
   int64_t bytes = 0;             // of its logs
   uint64_t inodes = UINT64_MAX;  // free ones and those of its logs, see count_inodes()
   std::vector<Uuid> full_directories = {};
+  int64_t capacity = 0, free = 0;  // the bytes of their file systems; 0: it has not told
 };
 inline const std::map<NodeId, DiskUse> kNoDisks;
 

@@ -5,6 +5,7 @@
 #include "plans/placement.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/node_ids.h"
+#include "tributary/placement/racks.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -69,9 +70,10 @@ PartitionImage new_partition(const OperationContext& context, std::vector<NodeId
 }
 
 PartitionImage placed_partition(const OperationContext& context, std::vector<NodeId> replicas) {
-  const bool crowded = share_rack(context.image, replicas);
+  placement::Racks racks;
+  for (const NodeId id : replicas) racks.add(raw(id), context.image.find_broker(id)->rack.value_or(""));
   PartitionImage partition = new_partition(context, std::move(replicas));
-  partition.may_spread = crowded;
+  partition.may_spread = racks.is_crowded(raw_ids(partition.replicas));
   return partition;
 }
 

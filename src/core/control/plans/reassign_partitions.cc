@@ -64,10 +64,8 @@ Checked<void> check_plan(const Image& image, const PartitionImage& partition,
 
 class Reassigner {
  public:
-  enum class By { kOperator, kController };
-
-  Reassigner(const OperationContext& context, bool factor_may_change, By by = By::kOperator)
-      : context_(context), factor_may_change_(factor_may_change), by_(by), changes_(context) {}
+  Reassigner(const OperationContext& context, bool factor_may_change)
+      : context_(context), factor_may_change_(factor_may_change), changes_(context) {}
 
   Checked<void> reassign(std::string_view name,
                          const AlterPartitionReassignmentsRequest::ReassignablePartition& asked) {
@@ -82,12 +80,14 @@ class Reassigner {
                     fmt::format("Unable to find partition {}:{}.", name, asked.partition_index));
     }
     TRIBUTARY_TRY_API(check_plan(context_.image, topic->partitions[index], asked));
-    return asked.replicas ? move(*topic, index, *asked.replicas) : cancel(*topic, index);
+    const bool is_planned = wire::find_own_tag(asked.unknown_tags).has_value();
+    return asked.replicas ? move(*topic, index, *asked.replicas, is_planned) : cancel(*topic, index);
   }
 
   RecordList take_records() { return changes_.take_records(); }
 
-  Checked<void> move(const TopicImage& topic, size_t index, std::span<const int32_t> asked) {
+  // `is_planned`: the planner has chosen the brokers, and not the operator.
+  Checked<void> move(const TopicImage& topic, size_t index, std::span<const int32_t> asked, bool is_planned) {
     const PartitionImage& partition = topic.partitions[index];
     auto target = check_assignment(context_.image, asked, std::nullopt);
     TRIBUTARY_TRY_API(target);
@@ -102,7 +102,7 @@ class Reassigner {
           fmt::format("Replicas can only be on broker {}: this cluster has one node.", raw(context_.node)));
     }
     PartitionImage wanted = partition;
-    wanted.may_spread = partition.may_spread && by_ == By::kController;
+    wanted.may_spread = partition.may_spread && is_planned;
     // A move that replaces another one begins with the replicas from before that, so it can be cancelled,
     // too.
     const std::vector<NodeId> origin = difference(partition.replicas, partition.adding_replicas);
@@ -170,7 +170,6 @@ class Reassigner {
 
   const OperationContext& context_;
   const bool factor_may_change_;
-  const By by_;
   PartitionChanges changes_;
 };
 
@@ -209,37 +208,10 @@ Planned<AlterPartitionReassignmentsResponse> plan_reassignments(
   return planned;
 }
 
-RecordList move_replicas(const OperationContext& context, NodeId from, NodeId to) {
-  Reassigner reassigner(context, true, Reassigner::By::kController);
-  for_each_partition(context.image, [&](const TopicImage& topic, size_t i, const PartitionImage& partition) {
-    const bool leaves = contains(partition.removing_replicas, from);
-    if (!contains(partition.replicas, from) || leaves || contains(partition.replicas, to)) return;
-    std::vector<int32_t> target;
-    for (const NodeId replica : partition.replicas) {
-      if (!contains(partition.removing_replicas, replica))
-        target.push_back(raw(replica == from ? to : replica));
-    }
-    (void)reassigner.move(topic, i, target);
-  });
+RecordList begin_moves(const OperationContext& context, std::span<const OwnMove> moves) {
+  Reassigner reassigner(context, true);
+  for (const OwnMove& move : moves) (void)reassigner.move(*move.topic, move.partition, move.target, true);
   return reassigner.take_records();
-}
-
-SpreadStep spread_replicas(const OperationContext& context, size_t most) {
-  size_t moving = 0;
-  const auto moves = [](const PartitionImage& partition) {
-    return partition.may_spread && under_way(partition);
-  };
-  for_each_partition(context.image, [&](const TopicImage&, size_t, const PartitionImage& partition) {
-    moving += moves(partition) ? 1 : 0;
-  });
-  std::vector<PlacementBroker> brokers = placement_brokers(context);
-  Reassigner reassigner(context, false, Reassigner::By::kController);
-  for_each_partition(context.image, [&](const TopicImage& topic, size_t i, const PartitionImage& partition) {
-    if (moving >= most || !partition.may_spread || under_way(partition)) return;
-    const auto target = spread_over_racks(brokers, partition.replicas);
-    if (target && reassigner.move(topic, i, raw_ids(*target))) ++moving;
-  });
-  return {reassigner.take_records(), moving > 0};
 }
 
 ListResponse list_reassignments(const Image& image, const ListRequest& request, wire::Arena& arena) {

@@ -13,15 +13,13 @@ Planned<wire::AlterPartitionReassignmentsResponse> plan_reassignments(
 wire::ListPartitionReassignmentsResponse list_reassignments(
     const Image& image, const wire::ListPartitionReassignmentsRequest& request, wire::Arena& arena);
 
-// Moves all replicas of one broker to another, except those that are already moving away.
-RecordList move_replicas(const OperationContext& context, NodeId from, NodeId to);
-
-// Moves replicas that had to share a rack to racks that were added later. At most `most` partitions move at a
-// time.
-struct SpreadStep {
-  RecordList records;
-  bool goes_on = false;  // moves are under way, and others may follow
+// A move that the controller has planned itself.
+struct OwnMove {
+  TopicPtr topic;
+  size_t partition = 0;
+  std::vector<int32_t> target;
 };
-SpreadStep spread_replicas(const OperationContext& context, size_t most);
+// Leaves out those that cannot begin.
+RecordList begin_moves(const OperationContext& context, std::span<const OwnMove> moves);
 
 }  // namespace tributary::control

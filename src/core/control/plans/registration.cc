@@ -1,5 +1,6 @@
 #include "plans/registration.h"
 
+#include "plans/lost_brokers.h"
 #include "plans/update_features.h"
 #include "tributary/control/supported_features.h"
 
@@ -32,7 +33,7 @@ int16_t formatted_elr_level(std::span<const std::string> formatted) {
 }  // namespace
 
 RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr_level,
-                             std::string_view min_insync_replicas) {
+                             std::string_view min_insync_replicas, bool heals) {
   md::BeginTransactionRecord begin;
   begin.name = "Bootstrap records";
   RecordList records;
@@ -48,13 +49,15 @@ RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr
     elr_level = formatted_elr_level(formatted);
   }
   for (const std::string& value : formatted) records.add_encoded(as_bytes(value));
-  if (elr_level > 0) {
-    md::ConfigRecord min_insync;
-    min_insync.resource_type = static_cast<int8_t>(ResourceType::kBroker);
-    min_insync.name = kMinInsyncReplicas;
-    min_insync.value = min_insync_replicas;
-    records.add(min_insync);
-  }
+  const auto set_default = [&](std::string_view name, std::string_view value) {
+    md::ConfigRecord config;
+    config.resource_type = static_cast<int8_t>(ResourceType::kBroker);
+    config.name = name;
+    config.value = value;
+    records.add(config);
+  };
+  if (elr_level > 0) set_default(kMinInsyncReplicas, min_insync_replicas);
+  if (heals) set_default(kBalanceMode, kHealingMode);
   records.add(md::EndTransactionRecord{});
   return records;
 }

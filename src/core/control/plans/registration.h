@@ -11,7 +11,7 @@ namespace tributary::control {
 // directory was formatted with, or else kNewClusterMetadataVersion and `elr_level`. With ELR, they also set
 // min.insync.replicas for the whole cluster, because all brokers have to agree on it.
 RecordList bootstrap_records(std::span<const std::string> formatted, int16_t elr_level,
-                             std::string_view min_insync_replicas);
+                             std::string_view min_insync_replicas, bool heals = false);
 // Returns the registration of a fenced broker, without its epoch. Its views point into the request.
 wire::metadata::RegisterBrokerRecord registration_record(const wire::BrokerRegistrationRequest& request,
                                                          const RecordVersions& versions);

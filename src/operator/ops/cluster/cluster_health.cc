@@ -5,6 +5,7 @@
 
 #include "cluster/elections.h"
 #include "cluster/problems.h"
+#include "moves/cluster_view.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/cluster_verbs.h"
 #include "tributary/ops/wait_notes.h"
@@ -60,6 +61,7 @@ Result<Health> check(Session& session) {
   health.partitions = check_partitions(health.metadata, health.needed);
   health.racks = check_racks(health.metadata, health.brokers, health.needed);
   health.problems = find_problems(health);
+  std::ranges::move(find_imbalance(session.cluster(), health), std::back_inserter(health.problems));
   if (health.controller) {
     // Without a preview, the partitions are still listed as leaderless.
     const auto previews = preview_elections(session.cluster(), leaderless_partitions(health.metadata));

@@ -3,24 +3,16 @@
 #include <algorithm>
 #include <set>
 
+#include "tributary/placement/racks.h"
+
 namespace tributary::ops {
 namespace {
 
 // Returns how many racks the partition can lose if those with the most in-sync replicas fail first.
-int spare_racks(const PartitionInfo& partition, size_t needed, const std::map<int32_t, std::string>& racks) {
-  std::map<std::string, size_t> in_sync;
-  for (const int32_t broker : partition.isr) {
-    const auto rack = racks.find(broker);
-    const bool known = rack != racks.end() && !rack->second.empty();
-    ++in_sync[known ? "rack " + rack->second : "broker " + std::to_string(broker)];
-  }
-  std::vector<size_t> counts;
-  counts.reserve(in_sync.size());
-  for (const auto& [rack, count] : in_sync) counts.push_back(count);
-  std::ranges::sort(counts, std::greater());
+int spare_racks(const PartitionInfo& partition, size_t needed, const placement::Racks& racks) {
   size_t left = partition.isr.size();
   int spare = 0;
-  for (const size_t count : counts) {
+  for (const size_t count : racks.count(partition.isr)) {
     if (left < count + needed) break;
     left -= count;
     ++spare;
@@ -75,10 +67,10 @@ std::vector<PartitionHealth> check_partitions(const Metadata& metadata, const Mi
 Racks check_racks(const Metadata& metadata, const std::vector<RegisteredBroker>& brokers,
                   const MinInsyncReplicas& needed) {
   Racks result;
-  std::map<int32_t, std::string> racks;
+  placement::Racks racks;
   std::set<std::string> alive, all;
   for (const RegisteredBroker& broker : brokers) {
-    racks[broker.id] = broker.rack;
+    racks.add(broker.id, broker.rack);
     if (broker.rack.empty()) continue;
     all.insert(broker.rack);
     if (broker.alive) alive.insert(broker.rack);

@@ -6,7 +6,8 @@
 namespace tributary::ops {
 
 Result<std::vector<ReplicaLog>> ask_replica_logs(Cluster& cluster, int32_t broker,
-                                                 const std::optional<std::vector<PartitionId>>& partitions) {
+                                                 const std::optional<std::vector<PartitionId>>& partitions,
+                                                 std::vector<LogDir>* log_dirs) {
   wire::DescribeLogDirsRequest request;
   request.topics = std::nullopt;
   if (partitions) {
@@ -21,6 +22,7 @@ Result<std::vector<ReplicaLog>> ask_replica_logs(Cluster& cluster, int32_t broke
     return fail(Errc::kUnsupported, "cannot list the logs: " + describe(answer->error_code, {}));
   std::vector<ReplicaLog> logs;
   for (const auto& log_dir : answer->results) {
+    if (log_dirs != nullptr) log_dirs->push_back(to_log_dir(broker, log_dir));
     for (const auto& topic : log_dir.topics) {
       for (const auto& log : topic.partitions) {
         logs.push_back({{std::string(topic.name), log.partition_index},

@@ -90,12 +90,11 @@ Result<MoveChanges> remove_former_broker(Session& session, const BrokerMoveOptio
   return without_moves(session, options.dry_run ? Status{} : take_vote(session, survey, options.broker));
 }
 
-MovePlan plan_leaving(Cluster& cluster, int32_t broker) {
+MovePlan plan_decommission(Cluster& cluster, int32_t broker) {
   return [&cluster, broker](const Metadata& targets) {
-    ReplicaPlanner planner = make_planner(cluster, targets);
-    planner.clear(broker);
-    return moves_of(targets, broker,
-                    [&](const PartitionInfo& partition) { return planner.plan_without(partition, broker); });
+    return read_view(cluster, targets).and_then([&](const ClusterView& view) {
+      return plan_leaving(view, broker);
+    });
   };
 }
 
@@ -126,7 +125,7 @@ Result<MoveChanges> move_replicas_away(Session& session, const RegisteredBroker&
   if (drains) TRIBUTARY_TRY(drain_running_broker(cluster, broker));
   if (!options.dry_run && !broker.alive) drain_absent_broker(session, broker);
   TRIBUTARY_ASSIGN(const Metadata targets, read_targets(cluster));
-  auto moved = reassign(session, targets, plan_leaving(cluster, broker.id),
+  auto moved = reassign(session, targets, plan_decommission(cluster, broker.id),
                         {.dry_run = options.dry_run, .goal = {.leaving = broker.id}});
   const std::optional<Error> error = moved ? session.report.early_end() : moved.error();
   const bool is_refused = error && error->code == Errc::kUnsupported;
@@ -146,7 +145,7 @@ Result<MoveChanges> broker_decommission(Session& session, const BrokerMoveOption
   if (!broker && broker.error().code == Errc::kNotFound)
     return remove_former_broker(session, options, broker.error());
   if (!broker) return tl::unexpected(broker.error());
-  TRIBUTARY_ASSIGN(const auto moves, plan_moves(cluster, metadata, plan_leaving(cluster, id)));
+  TRIBUTARY_ASSIGN(const auto moves, plan_moves(cluster, metadata, plan_decommission(cluster, id)));
   if (!moves.empty()) {
     TRIBUTARY_ASSIGN(MoveChanges changes, move_replicas_away(session, *broker, options));
     if (!options.dry_run && !options.wait && !session.report.failed())

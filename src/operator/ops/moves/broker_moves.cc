@@ -87,13 +87,10 @@ Result<MoveChanges> move_leaders(Session& session, const BrokerDrainOptions& opt
   TRIBUTARY_TRY(
       set_cordon(cluster, found, cordon, options.dry_run ? Commitment::kDryRun : Commitment::kReally));
   LeaderMoves leaders;
-  const auto plan = [&](const Metadata& targets) {
-    ReplicaPlanner planner = make_planner(cluster, targets, broker);
-    if (drains) planner.avoid(broker);
-    auto planned = moves_of(targets, broker, [&](const PartitionInfo& partition) {
-      return Result<std::vector<int32_t>>(planner.plan_leader(partition));
-    });
-    leaders.moves = planned.value_or(std::vector<ReplicaMove>());
+  const auto plan = [&](const Metadata& targets) -> Result<std::vector<ReplicaMove>> {
+    TRIBUTARY_ASSIGN(ClusterView view, read_brokers(cluster, targets));
+    view.set_drained(broker, drains);
+    std::vector<ReplicaMove> planned = leaders.moves = plan_leaders(view, broker);
     leaders.alone = std::erase_if(leaders.moves, [&](const ReplicaMove& move) {
       const PartitionInfo& partition = *targets.find(move.topic)->find(move.partition);
       return origin_of(partition).size() == 1 || std::ranges::count(partition.adding, move.to.front()) > 0;
@@ -132,10 +129,8 @@ Result<MoveChanges> broker_replace(Session& session, const BrokerReplaceOptions&
                             successor.id));
   }
   const auto plan = [&](const Metadata& targets) {
-    ReplicaPlanner planner = make_planner(cluster, targets);
-    planner.clear(broker.id);
-    return moves_of(targets, broker.id, [&](const PartitionInfo& partition) {
-      return planner.plan_successor(partition, broker.id, successor.id);
+    return read_view(cluster, targets).and_then([&](const ClusterView& view) {
+      return plan_leaving(view, broker.id, successor.id);
     });
   };
   return reassign(session, metadata, plan, {.dry_run = options.dry_run, .goal = {.leaving = broker.id}});

@@ -7,7 +7,6 @@
 #include <map>
 #include <span>
 
-#include "cluster/brokers.h"
 #include "moves/moves.h"
 #include "tributary/ops/spans.h"
 #include "tributary/wire/messages/alter_partition_reassignments.h"
@@ -141,6 +140,15 @@ Result<std::vector<ReplicaMove>> start_moves(Session& session, Metadata targets,
   }
 }
 
+void note_loads(Session& session, const Metadata& targets, const std::vector<ReplicaMove>& moves) {
+  if (std::ranges::all_of(
+          moves, [](const ReplicaMove& move) { return std::ranges::is_permutation(move.from, move.to); }))
+    return;
+  const auto view = read_view(session.cluster(), targets);
+  if (!view) return session.report.note("cannot tell the loads of the brokers: " + view.error().message);
+  for (const std::string& line : describe_loads(*view, moves)) session.report.note(line);
+}
+
 }  // namespace
 
 Json to_json(const MoveOutcome& outcome) {
@@ -162,15 +170,6 @@ Result<Metadata> choose_topics(Session& session, const Metadata& all, const Topi
   }
   keep_partitions(session, chosen, indexes);
   return chosen;
-}
-
-ReplicaPlanner make_planner(Cluster& cluster, const Metadata& metadata, int32_t returning) {
-  ReplicaPlanner planner(metadata);
-  // If they cannot be read, the controller refuses moves to them.
-  for (const int32_t broker : drained_brokers(cluster, metadata).value_or(std::vector<int32_t>())) {
-    if (broker != returning) planner.avoid(broker);
-  }
-  return planner;
 }
 
 Result<std::vector<ReplicaMove>> plan_moves(Cluster& cluster, const Metadata& targets, const MovePlan& plan) {
@@ -201,6 +200,7 @@ Result<MoveChanges> reassign(Session& session, const Metadata& targets, const Mo
   } else if (report.empty() && !session.report.failed()) {
     session.report.note("nothing to move");
   }
+  if (options.dry_run) note_loads(session, targets, changes.awaited);
   changes.awaited.insert(changes.awaited.end(), under_way->begin(), under_way->end());
   std::ranges::sort(changes.awaited, {},
                     [](const ReplicaMove& move) { return std::tie(move.topic, move.partition); });

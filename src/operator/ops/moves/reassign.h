@@ -3,15 +3,12 @@
 #include <functional>
 #include <vector>
 
+#include "moves/cluster_view.h"
 #include "moves/move_progress.h"
-#include "moves/replica_plan.h"
 #include "tributary/ops/move_verbs.h"
 #include "tributary/ops/session.h"
 
 namespace tributary::ops {
-
-// Returns a planner that avoids drained brokers, except one that is about to serve again.
-ReplicaPlanner make_planner(Cluster& cluster, const Metadata& metadata, int32_t returning = -1);
 
 // Returns the named topics of `all`, or all if there are no names. `partitions` is a list such as 0,1 or
 // empty.

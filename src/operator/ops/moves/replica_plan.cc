@@ -3,212 +3,169 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
+#include <set>
+
+#include "tributary/config/units.h"
 
 namespace tributary::ops {
+namespace {
+
+using placement::Planner;
+
+bool has_broker(const std::vector<int32_t>& brokers, int32_t id) {
+  return std::ranges::count(brokers, id) > 0;
+}
+
+int64_t size_in(const ClusterView& view, const std::string& topic, int32_t partition) {
+  const auto size = view.sizes.find({topic, partition});
+  return size == view.sizes.end() ? 0 : size->second;
+}
+
+// All partitions of a view, in the order of their names, with a planner for them.
+class ViewPlan {
+ public:
+  struct Entry {
+    const TopicInfo* topic;
+    const PartitionInfo* partition;
+  };
+
+  explicit ViewPlan(const ClusterView& view)
+      : entries(entries_of(view.targets)), planner(view.brokers, partitions_of(view)) {}
+
+  ReplicaMove move(size_t index) const {
+    return move_of(*entries[index].topic, *entries[index].partition, planner.replicas_of(index));
+  }
+
+  const std::vector<Entry> entries;
+  Planner planner;
+
+ private:
+  static std::vector<Entry> entries_of(const Metadata& targets) {
+    std::vector<Entry> all;
+    for (const TopicInfo& topic : targets.topics)
+      for (const PartitionInfo& partition : topic.partitions) all.push_back({&topic, &partition});
+    std::ranges::sort(all, {},
+                      [](const Entry& one) { return std::tie(one.topic->name, one.partition->index); });
+    return all;
+  }
+
+  std::vector<placement::Partition> partitions_of(const ClusterView& view) const {
+    std::vector<placement::Partition> partitions;
+    uint32_t number = 0;
+    for (size_t i = 0; i < entries.size(); ++i) {
+      const auto [topic, partition] = entries[i];
+      if (i > 0 && topic != entries[i - 1].topic) ++number;
+      partitions.push_back({number, partition->replicas, size_in(view, topic->name, partition->index),
+                            partition->adding, partition->removing});
+    }
+    return partitions;
+  }
+};
+
+tl::unexpected<Error> lacks_brokers(const ViewPlan::Entry& entry, int32_t broker, const Error& cause) {
+  const std::string_view advice = cause.code == Errc::kTooLarge
+                                      ? "Add a broker or a disk, or lower the retention"
+                                      : "Brokers that are drained or do not run take none: start or undrain "
+                                        "one; see: tributary broker list";
+  return fail(Errc::kUnsupported, fmt::format("{}-{} cannot do without broker {}: {}. {}", entry.topic->name,
+                                              entry.partition->index, broker, cause.message, advice));
+}
+
+}  // namespace
+
+void ClusterView::set_drained(int32_t broker, bool is_drained) {
+  const auto found = std::ranges::find(brokers, broker, &placement::Broker::id);
+  if (found != brokers.end()) found->is_drained = is_drained;
+}
 
 ReplicaMove move_of(const TopicInfo& topic, const PartitionInfo& partition, std::vector<int32_t> to) {
   return {topic.name, partition.index, partition.replicas, std::move(to), partition.is_moving()};
 }
 
-tl::unexpected<Error> lacks_brokers(const TopicInfo& topic, const PartitionInfo& partition, int32_t broker,
-                                    const Error& cause) {
-  return fail(
-      Errc::kUnsupported,
-      fmt::format("{}-{} cannot do without broker {}: {}. Brokers that are drained or do not run take "
-                  "none: start or undrain one; see: tributary broker list",
-                  topic.name, partition.index, broker, cause.message));
-}
-
-ReplicaPlanner::ReplicaPlanner(const Metadata& metadata) {
-  for (const BrokerInfo& broker : metadata.brokers) brokers_.emplace(broker.id, broker);
-  for (const TopicInfo& topic : metadata.topics) {
-    for (const PartitionInfo& partition : topic.partitions) {
-      for (const int32_t id : partition.replicas) ++replicas_[id];
-      if (!partition.replicas.empty()) ++leaders_[partition.replicas.front()];
-    }
-  }
-}
-
-void ReplicaPlanner::clear(int32_t broker) {
-  avoid(broker);
-  cleared_.insert(broker);
-}
-
-Result<std::vector<int32_t>> ReplicaPlanner::plan(const PartitionInfo& partition, size_t factor) {
-  Replicas replicas = partition.replicas;
-  if (!replicas.empty()) --leaders_[replicas.front()];
-  std::erase_if(replicas, [this](int32_t replica) {
-    const bool gone = cleared_.contains(replica);
-    if (gone) --replicas_[replica];
-    return gone;
-  });
-  while (replicas.size() > factor) remove_one(replicas);
-  while (replicas.size() < factor) {
-    // Somebody wanted the replicas that are leaving to go.
-    auto best = best_for(replicas, partition.removing);
-    if (!best) best = best_for(replicas, {});
-    if (!best) {
+Result<std::vector<ReplicaMove>> plan_balance(const ClusterView& view, const Metadata& chosen, size_t factor,
+                                              Planner::Goal goal) {
+  std::set<std::pair<std::string_view, int32_t>> names;
+  for (const TopicInfo& topic : chosen.topics)
+    for (const PartitionInfo& partition : topic.partitions) names.emplace(topic.name, partition.index);
+  ViewPlan plan(view);
+  std::vector<size_t> indexes;
+  for (size_t i = 0; i < plan.entries.size(); ++i) {
+    if (!names.contains({plan.entries[i].topic->name, plan.entries[i].partition->index})) continue;
+    indexes.push_back(i);
+    if (const Status resized = factor > 0 ? plan.planner.resize(i, factor) : Status{}; !resized)
       return fail(Errc::kInvalidArgument,
-                  fmt::format("{} replicas need {} brokers, but only {} can take them", factor, factor,
-                              replicas.size()));
-    }
-    replicas.push_back(best->broker);
-    ++replicas_[best->broker];
+                  fmt::format("{}-{}: {}", plan.entries[i].topic->name, plan.entries[i].partition->index,
+                              resized.error().message));
   }
-  redirect(partition, replicas);
-  for (size_t i = 0; i < factor && improve(replicas, partition.removing); ++i) {
-  }
-  choose_leader(replicas, {});
-  if (!replicas.empty()) ++leaders_[replicas.front()];
-  return replicas;
+  plan.planner.balance(indexes, view.why_no_sizes.empty() ? goal : Planner::Goal::kCounts);
+  std::vector<ReplicaMove> moves;
+  moves.reserve(indexes.size());
+  for (const size_t index : indexes) moves.push_back(plan.move(index));
+  return moves;
 }
 
-// What is best for one partition depends on the plans for those after it. Each round improves the balance, so
-// there are only a few.
-Result<std::vector<ReplicaMove>> ReplicaPlanner::plan_all(const Metadata& topics, size_t factor) {
-  constexpr int kMostRounds = 50;
+Result<std::vector<ReplicaMove>> plan_leaving(ClusterView view, int32_t broker, int32_t successor) {
+  view.set_drained(broker, true);
+  ViewPlan plan(view);
   std::vector<ReplicaMove> moves;
-  std::vector<PartitionInfo> planned;
-  for (const TopicInfo& topic : topics.topics) {
-    for (const PartitionInfo& partition : topic.partitions) {
-      moves.push_back(move_of(topic, partition, partition.replicas));
-      planned.push_back(partition);
+  for (size_t i = 0; i < plan.entries.size(); ++i) {
+    const PartitionInfo& partition = *plan.entries[i].partition;
+    if (!partition.involves(broker)) continue;
+    if (successor >= 0 && !has_broker(partition.replicas, successor)) {
+      plan.planner.hand_over(i, broker, successor);
+    } else {
+      if (const Status left = plan.planner.vacate(i, broker, Planner::Reach::kAnyRack); !left)
+        return lacks_brokers(plan.entries[i], broker, left.error());
+      plan.planner.redirect(i);
+      if (has_broker(partition.replicas, broker) && partition.replicas.front() == broker)
+        plan.planner.choose_leader(i);
     }
-  }
-  bool changed = true;
-  for (int round = 0; changed && round < kMostRounds; ++round) {
-    changed = false;
-    for (size_t i = 0; i < moves.size(); ++i) {
-      TRIBUTARY_ASSIGN(moves[i].to, plan(planned[i], factor > 0 ? factor : planned[i].replicas.size()));
-      changed |= std::exchange(planned[i].replicas, moves[i].to) != moves[i].to;
-    }
+    moves.push_back(plan.move(i));
   }
   return moves;
 }
 
-Result<std::vector<int32_t>> ReplicaPlanner::plan_without(const PartitionInfo& partition, int32_t broker) {
-  if (std::ranges::count(partition.replicas, broker) > 0) return plan(partition, partition.replicas.size());
-  Replicas replicas = partition.replicas;
-  redirect(partition, replicas);
-  return replicas;
-}
-
-Result<std::vector<int32_t>> ReplicaPlanner::plan_successor(const PartitionInfo& partition, int32_t broker,
-                                                            int32_t successor) {
-  Replicas replicas = partition.replicas;
-  if (std::ranges::count(replicas, successor) > 0) return plan_without(partition, broker);
-  auto place = std::ranges::find(replicas, broker);
-  if (place == replicas.end() && !partition.adding.empty()) {
-    // Its replica is on the way to one of these. The one that has got least far gives way.
-    const int32_t slowest = std::ranges::min(partition.adding, {}, [&](int32_t added) {
-      return std::pair(brokers_.contains(added), std::ranges::count(partition.isr, added));
-    });
-    place = std::ranges::find(replicas, slowest);
+std::vector<ReplicaMove> plan_leaders(const ClusterView& view, int32_t broker) {
+  ViewPlan plan(view);
+  std::vector<ReplicaMove> moves;
+  for (size_t i = 0; i < plan.entries.size(); ++i) {
+    if (!plan.entries[i].partition->involves(broker)) continue;
+    plan.planner.choose_leader(i);
+    moves.push_back(plan.move(i));
   }
-  if (place != replicas.end()) replace(*place, successor);
-  return replicas;
+  return moves;
 }
 
-std::vector<int32_t> ReplicaPlanner::plan_leader(const PartitionInfo& partition) {
-  Replicas replicas = partition.replicas;
-  if (replicas.empty()) return replicas;
-  --leaders_[replicas.front()];
-  choose_leader(replicas, partition.adding);
-  ++leaders_[replicas.front()];
-  return replicas;
-}
-
-// A broker without a rack is a rack of its own.
-std::string ReplicaPlanner::rack_of(int32_t broker) const {
-  const auto found = brokers_.find(broker);
-  if (found == brokers_.end() || !found->second.rack) return fmt::format("\n{}", broker);
-  return *found->second.rack;
-}
-
-ReplicaPlanner::Candidate ReplicaPlanner::rate(int32_t broker, const Replicas& others) const {
-  const std::string rack = rack_of(broker);
-  const auto in_rack = std::ranges::count_if(others, [&](int32_t other) { return rack_of(other) == rack; });
-  const auto load = replicas_.find(broker);
-  return {static_cast<size_t>(in_rack), load == replicas_.end() ? 0 : load->second, broker};
-}
-
-std::optional<ReplicaPlanner::Candidate> ReplicaPlanner::best_for(const Replicas& others,
-                                                                  const Replicas& excluded) const {
-  std::optional<Candidate> best;
-  for (const auto& [id, broker] : brokers_) {
-    if (avoided_.contains(id) || std::ranges::count(others, id) + std::ranges::count(excluded, id) > 0)
-      continue;
-    const Candidate candidate = rate(id, others);
-    if (!best || candidate < *best) best = candidate;
+std::vector<std::string> describe_loads(const ClusterView& view, const std::vector<ReplicaMove>& moves) {
+  std::map<int32_t, placement::Load> changes;
+  int64_t copied = 0;
+  for (const ReplicaMove& move : moves) {
+    const int64_t bytes = size_in(view, move.topic, move.partition);
+    for (const auto& [own, others, sign] :
+         {std::tuple(&move.from, &move.to, -1), std::tuple(&move.to, &move.from, 1)}) {
+      for (const int32_t id : *own) {
+        if (has_broker(*others, id)) continue;
+        changes[id].replicas += sign;
+        changes[id].bytes += sign * bytes;
+        copied += sign > 0 ? bytes : 0;
+      }
+    }
   }
-  return best;
-}
-
-void ReplicaPlanner::replace(int32_t& replica, int32_t by) {
-  --replicas_[replica];
-  ++replicas_[by];
-  replica = by;
-}
-
-// Finds other brokers for new replicas whose brokers do not run.
-void ReplicaPlanner::redirect(const PartitionInfo& partition, Replicas& replicas) {
-  for (int32_t& replica : replicas) {
-    if (brokers_.contains(replica) || std::ranges::count(partition.adding, replica) == 0) continue;
-    Replicas others = replicas;
-    std::erase(others, replica);
-    if (const auto best = best_for(others, partition.removing)) replace(replica, best->broker);
-  }
-}
-
-// Moves one replica to a better rack, or to a broker that has fewer replicas even afterwards. Replicas on
-// brokers that do not run stay: they usually come back.
-bool ReplicaPlanner::improve(Replicas& replicas, const Replicas& excluded) {
-  for (int32_t& replica : replicas) {
-    if (!brokers_.contains(replica)) continue;
-    Replicas others = replicas;
-    std::erase(others, replica);
-    const Candidate now = rate(replica, others);
-    const auto best = best_for(others, excluded);
-    if (!best || best->in_rack > now.in_rack) continue;
-    if (best->in_rack == now.in_rack && best->replicas + 1 >= now.replicas) continue;
-    replace(replica, best->broker);
-    return true;
-  }
-  return false;
-}
-
-// Removes one that is drained or does not run, else one whose rack has another replica, else one from the
-// broker with the most replicas.
-void ReplicaPlanner::remove_one(Replicas& replicas) {
-  const auto worst = std::ranges::max_element(replicas, {}, [&](int32_t replica) {
-    Replicas others = replicas;
-    std::erase(others, replica);
-    return std::tuple(avoided_.contains(replica) || !brokers_.contains(replica), rate(replica, others));
-  });
-  --replicas_[*worst];
-  replicas.erase(worst);
-}
-
-// Puts the replica first that leads the fewest partitions. A difference of one is not worth a change. A
-// broker that does not run keeps its place: it will lead again when it is back. Those in `unable` cannot lead
-// yet.
-void ReplicaPlanner::choose_leader(Replicas& replicas, const Replicas& unable) const {
-  if (replicas.empty()) return;
-  const int32_t first = replicas.front();
-  for (const int32_t avoided : avoided_) {
-    const auto at = std::ranges::find(replicas, avoided);
-    if (at != replicas.end()) std::rotate(at, std::next(at), replicas.end());
-  }
-  const auto rating = [&](int32_t replica) {
-    const auto leads = leaders_.find(replica);
-    return std::tuple(avoided_.contains(replica), !brokers_.contains(replica),
-                      std::ranges::count(unable, replica), leads == leaders_.end() ? 0 : leads->second);
+  if (changes.empty()) return {};
+  const auto size = [&](int64_t bytes) {
+    return view.why_no_sizes.empty() ? config::with_unit(bytes, config::Unit::kBytes) : "unknown bytes";
   };
-  const auto best = std::ranges::min_element(replicas, {}, rating);
-  const bool stays =
-      !avoided_.contains(first) && (!brokers_.contains(first) || rating(*best) == rating(first));
-  if (!stays) std::rotate(replicas.begin(), best, std::next(best));
+  const ViewPlan plan(view);
+  std::vector<std::string> lines;
+  for (const placement::Broker& broker : view.brokers) {
+    const placement::Load now = plan.planner.load_of(broker.id), change = changes[broker.id];
+    lines.push_back(fmt::format("broker {}{}: {} in {} replicas now, {} in {} afterwards", broker.id,
+                                broker.rack.empty() ? "" : fmt::format(" (rack {})", broker.rack),
+                                size(now.bytes), now.replicas, size(now.bytes + change.bytes),
+                                now.replicas + change.replicas));
+  }
+  lines.push_back(fmt::format("the moves would copy {}", size(copied)));
+  return lines;
 }
 
 }  // namespace tributary::ops

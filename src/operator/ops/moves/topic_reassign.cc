@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "moves/moves.h"
@@ -23,15 +25,16 @@ Result<std::vector<ReplicaMove>> moves_to(const Metadata& topics, const std::str
   return moves;
 }
 
-// Returns the partitions of `targets` that are in `chosen`, too.
-Metadata same_partitions(Metadata targets, const Metadata& chosen) {
-  for (TopicInfo& topic : targets.topics) {
-    const TopicInfo* before = chosen.find(topic.name);
-    std::erase_if(topic.partitions, [&](const PartitionInfo& partition) {
-      return before == nullptr || before->find(partition.index) == nullptr;
-    });
+void note_limits_of(Session& session, const ClusterView& view) {
+  if (!view.why_no_sizes.empty())
+    session.report.note("the plan goes only by the number of replicas, because " + view.why_no_sizes);
+  for (const placement::Broker& broker : view.brokers) {
+    if (!broker.is_running)
+      session.report.note(
+          fmt::format("broker {0} does not run, and keeps its replicas. If it is lost, run: tributary broker "
+                      "decommission {0}",
+                      broker.id));
   }
-  return targets;
 }
 
 }  // namespace
@@ -46,10 +49,14 @@ Result<MoveChanges> topic_reassign(Session& session, const TopicReassignOptions&
   TRIBUTARY_ASSIGN(const Metadata all, read_targets(session.cluster()));
   TRIBUTARY_ASSIGN(const Metadata chosen, choose_topics(session, all, options.topics, options.partitions));
   const auto factor = static_cast<size_t>(options.replicas);
-  const auto plan = [&](const Metadata& targets) {
-    return by_hand
-               ? moves_to(chosen, options.to)
-               : make_planner(session.cluster(), targets).plan_all(same_partitions(targets, chosen), factor);
+  using Goal = placement::Planner::Goal;
+  bool is_first = true;
+  const auto plan = [&](const Metadata& targets) -> Result<std::vector<ReplicaMove>> {
+    if (by_hand) return moves_to(chosen, options.to);
+    TRIBUTARY_ASSIGN(const ClusterView view, read_view(session.cluster(), targets));
+    if (std::exchange(is_first, false)) note_limits_of(session, view);
+    // One topic must not make up for the bytes of all others.
+    return plan_balance(view, chosen, factor, options.all ? Goal::kBytesAndCounts : Goal::kCounts);
   };
   return reassign(session, all, plan,
                   {.dry_run = options.dry_run,

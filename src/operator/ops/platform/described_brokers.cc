@@ -49,7 +49,9 @@ void compare_settings(const BrokerFacts& broker, const platform::Expected& expec
         entry != nullptr && std::ranges::any_of(entry->synonyms, [&](const ConfigSynonym& one) {
           return one.name == entry->name && source_name(one.source) != "DEFAULT_CONFIG";
         });
-    if (actual == setting.value.value_or("") || (!setting.is_described && !is_set)) continue;
+    const bool is_of_new_clusters = name == "balance.mode" && actual == "heal";  // the controller has set it
+    if (actual == setting.value.value_or("") || (!setting.is_described && (!is_set || is_of_new_clusters)))
+      continue;
     found.add(broker.id,
               {setting.is_described ? Weight::kDiffers : Weight::kRemark, "setting", name, "", actual,
                setting.is_described ? setting.value.value_or("") : "", remedy_for(broker, entry)});

@@ -54,17 +54,38 @@ TEST(IoThrottle, HigherRate_TakesEffectAtOnce) {
   EXPECT_FALSE(throttle.is_busy(0));
 }
 
-TEST(SpreadReplica, IsThrottledOnlyWhileThePartitionHasAllItsCopies) {
+TEST(MovedReplica, IsThrottledOnlyWhileThePartitionHasEnoughCopies) {
   control::PartitionImage partition;
   partition.replicas = {NodeId{1}, NodeId{4}, NodeId{3}, NodeId{2}};
-  partition.isr = {NodeId{1}, NodeId{2}, NodeId{3}};
+  partition.isr = {NodeId{1}, NodeId{2}};
   partition.adding_replicas = {NodeId{4}};
-  EXPECT_FALSE(is_spread_to(partition, NodeId{4})) << "an operator moves it";
-  partition.may_spread = true;
-  EXPECT_TRUE(is_spread_to(partition, NodeId{4}));
-  EXPECT_FALSE(is_spread_to(partition, NodeId{3}));
+  EXPECT_TRUE(can_wait_for(partition, NodeId{4}, 2));
+  EXPECT_FALSE(can_wait_for(partition, NodeId{3}, 2));
+  EXPECT_FALSE(can_wait_for(partition, NodeId{4}, 3));
   partition.isr.pop_back();
-  EXPECT_FALSE(is_spread_to(partition, NodeId{4}));
+  EXPECT_FALSE(can_wait_for(partition, NodeId{4}, 1));
+  partition.replicas = {NodeId{1}, NodeId{4}};
+  EXPECT_TRUE(can_wait_for(partition, NodeId{4}, 2)) << "it never had more copies";
+}
+
+TEST(MovedReplica, NewRecordsDoNotCountTowardsItsRate) {
+  CatchUpProgress progress;
+  EXPECT_EQ(progress.advance(100, 100'000, 100'000), 100'000U);
+  EXPECT_EQ(progress.advance(200, 99'900, 100'000), 100'000U);
+  EXPECT_TRUE(progress.lacks_much());
+  EXPECT_EQ(progress.advance(300, 99'950, 100'000), 0U) << "150 records were written";
+  EXPECT_EQ(progress.advance(400, 99'850, 100'000), 50'000U);
+}
+
+TEST(MovedReplica, WaitsForASlot_ButNotForOneWhoseLeaderIsGone) {
+  CopySlots slots;
+  slots.set_count(2);
+  EXPECT_TRUE(slots.take({}, 0, 0) && slots.take({}, 1, 0) && slots.take({}, 0, 4000));
+  EXPECT_FALSE(slots.take({}, 2, 4000));
+  EXPECT_TRUE(slots.take({}, 2, 6000));
+  EXPECT_FALSE(slots.take({}, 3, 6000));
+  slots.give_back({}, 0);
+  EXPECT_TRUE(slots.take({}, 3, 6000));
 }
 
 }  // namespace
