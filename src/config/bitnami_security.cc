@@ -13,7 +13,7 @@ class BitnamiSecurity {
   BitnamiSecurity(const Surroundings& surroundings, Collector& collector)
       : surroundings_(surroundings), collector_(collector) {}
 
-  void add() {
+  std::set<std::string> add() {
     for (const auto& [listener, protocol] : protocols()) {
       if (protocol.ends_with("SSL")) add_tls(listener);
       if (protocol.starts_with("SASL_")) add_sasl(listener);
@@ -21,12 +21,14 @@ class BitnamiSecurity {
     std::string users;
     for (const auto& [user, password] : scram_users_) users += option(user, password);
     set("sasl.scram.initial.users", users, "KAFKA_CLIENT_USERS");
+    return used_;
   }
 
  private:
   using Logins = std::map<std::string, std::string>;
 
-  std::string variable(const std::string& name, std::string_view otherwise = "") const {
+  std::string variable(const std::string& name, std::string_view otherwise = "") {
+    used_.insert(name);
     return surroundings_.environment(name).value_or(std::string(otherwise));
   }
   void set(const std::string& setting, const std::string& value, const std::string& source) {
@@ -89,10 +91,12 @@ class BitnamiSecurity {
     const std::vector<std::string> users = words(users_variable), passwords = words(passwords_variable);
     Logins logins;
     if (users.empty() || users.size() != passwords.size()) {
-      collector_.error(
-          users_variable,
-          fmt::format("a listener uses SASL, so set this variable, and a password for each user in {}",
-                      passwords_variable));
+      if (refused_.insert(users_variable).second)
+        collector_.error(
+            users_variable,
+            fmt::format("a listener uses SASL, so it needs users, and a password for each in {}. There are "
+                        "{} users and {} passwords; variables that end in _FILE are not read",
+                        passwords_variable, users.size(), passwords.size()));
       return logins;
     }
     for (size_t i = 0; i < users.size(); ++i) logins[users[i]] = passwords[i];
@@ -151,19 +155,20 @@ class BitnamiSecurity {
   Collector& collector_;
   const Values& values_ = collector_.values();
   Logins scram_users_;
+  std::set<std::string> used_, refused_;
 };
 
 }  // namespace
 
 bool is_for_bitnami_security(const std::string& variable) {
   static const re2::RE2 kNames(
-      "KAFKA_(CLIENT_(USERS|PASSWORDS|LISTENER_NAME|SASL_MECHANISM)|(INTER_BROKER|CONTROLLER)_(USER|PASSWORD)"
+      "KAFKA_(CLIENT_(USERS|PASSWORDS)|(INTER_BROKER|CONTROLLER)_(USER|PASSWORD)"
       "|CERTIFICATE_PASSWORD|TLS_(TYPE|TRUSTSTORE_FILE|(.*_)?CLIENT_AUTH))");
   return re2::RE2::FullMatch(variable, kNames);
 }
 
-void add_bitnami_security(const Surroundings& surroundings, Collector& collector) {
-  BitnamiSecurity(surroundings, collector).add();
+std::set<std::string> add_bitnami_security(const Surroundings& surroundings, Collector& collector) {
+  return BitnamiSecurity(surroundings, collector).add();
 }
 
 }  // namespace tributary::config

@@ -13,6 +13,8 @@ namespace tributary::config {
 namespace {
 
 constexpr std::string_view kKafkaPrefix = "KAFKA_", kBitnamiPrefix = "KAFKA_CFG_";
+constexpr std::string_view kOtherVariables[] = {"CLUSTER_ID",   "JMX_PORT",         "BROKER_ID_COMMAND",
+                                                "RACK_COMMAND", "HOSTNAME_COMMAND", "PORT_COMMAND"};
 constexpr std::string_view kSecretsFolder = "/etc/kafka/secrets/";
 
 struct Variable {
@@ -22,6 +24,7 @@ struct Variable {
 // `_` stands for a dot, `__` for an underscore, and `___` for a dash.
 std::string setting_named_by(std::string_view variable) {
   if (variable == "CLUSTER_ID" || variable == "KAFKA_KRAFT_CLUSTER_ID") return "cluster.id";
+  if (!variable.starts_with(kKafkaPrefix)) return "";
   variable.remove_prefix((variable.starts_with(kBitnamiPrefix) ? kBitnamiPrefix : kKafkaPrefix).size());
   std::string name = to_lower(variable);
   std::ranges::replace(name, '_', '.');
@@ -31,48 +34,73 @@ std::string setting_named_by(std::string_view variable) {
   return name;
 }
 
-// KAFKA_CFG_ comes last, so it wins.
 std::vector<Variable> kafka_variables(const Surroundings& surroundings) {
   std::vector<Variable> variables;
   for (const std::string& name : surroundings.variable_names()) {
-    if (name.starts_with(kKafkaPrefix) || name == "CLUSTER_ID")
+    if (name.starts_with(kKafkaPrefix) || std::ranges::count(kOtherVariables, name) > 0)
       variables.push_back({name, setting_named_by(name), surroundings.environment(name).value_or("")});
   }
-  std::ranges::sort(variables, {}, [](const Variable& one) {
-    return std::pair(one.name.starts_with(kBitnamiPrefix), one.name);
-  });
+  std::ranges::sort(variables, {}, &Variable::name);
   return variables;
 }
 
-// Confluent's and Apache's variables for TLS name files of one folder. Returns false for any other variable.
-bool resolve_secret(Variable& variable, const Surroundings& surroundings, Collector& collector) {
+// Confluent's and Apache's variables for TLS name files of one folder.
+void resolve_secret(Variable& variable, const Surroundings& surroundings, Collector& collector) {
   static const re2::RE2 kSecret(
       R"(((?:listener\.name\.[^.]+\.)?ssl\.(?:key|keystore|truststore))\.(filename|credentials))");
   std::string store, kind;
-  if (!re2::RE2::FullMatch(variable.setting, kSecret, &store, &kind)) return false;
+  if (!re2::RE2::FullMatch(variable.setting, kSecret, &store, &kind)) return;
   const std::string path = std::string(kSecretsFolder) + variable.value;
   variable.setting = store + (kind == "filename" ? ".location" : ".password");
   variable.value = path;
-  if (kind == "filename") return true;
+  if (kind == "filename") return;
   const auto password = read_text(path, surroundings);
   if (!password) collector.error(variable.name, password.error().message);
   variable.value = trim(password.value_or(""), "\r\n");
-  return true;
 }
 
-// Returns false if the variable is no setting, and has been dealt with.
-bool is_for_a_setting(const Variable& variable, std::vector<std::string>& meaningless, Collector& collector) {
-  static const re2::RE2 kOfJava(
-      "KAFKA_(HEAP_OPTS|JMX_.*|JVM_.*|GC_LOG_OPTS|LOG4J_.*|TOOLS_LOG4J_.*|VERSION|HOME|ENABLE_KRAFT|INITIAL_"
-      "CONTROLLERS)");
+enum class Use { kSetting, kElsewhere, kNone, kRefused };
+
+Use use_of(const Variable& variable) {
+  static const re2::RE2 kMeaningless(
+      "JMX_PORT|KAFKA_(HEAP_OPTS|JMX_.*|JVM_.*|GC_LOG_OPTS|LOG4J_.*|TOOLS_LOG4J_.*|VERSION|HOME|ENABLE_KRAFT|"
+      "INITIAL_CONTROLLERS|CLIENT_LISTENER_NAME|CLIENT_SASL_MECHANISM|(CFG_)?ZOOKEEPER_.*)");
   static const re2::RE2 kOfKubernetes(R"(KAFKA_(.*_)?(SERVICE_(HOST|PORT.*)|PORT_\d+_.*))");
-  if (variable.name == "KAFKA_OPTS" || is_for_bitnami_security(variable.name))
-    return false;  // other code reads these
-  if (re2::RE2::FullMatch(variable.name, kOfKubernetes) || variable.value.starts_with("tcp://")) return false;
-  if (re2::RE2::FullMatch(variable.name, kOfJava)) return meaningless.push_back(variable.name), false;
-  if (!variable.name.ends_with("_COMMAND")) return true;
-  collector.error(variable.name, "commands in variables are not run; set the value itself");
-  return false;
+  static const re2::RE2 kForLogins(R"((\s*-Djava\.security\.(auth\.login\.config|krb5\.conf)=\S+)*\s*)");
+  if (variable.name.ends_with("_COMMAND") ||
+      (variable.setting == "zookeeper.connect" && !variable.value.empty()))
+    return Use::kRefused;
+  if (variable.name == "KAFKA_OPTS")
+    return re2::RE2::FullMatch(variable.value, kForLogins) ? Use::kElsewhere : Use::kNone;
+  if (is_for_bitnami_security(variable.name) || re2::RE2::FullMatch(variable.name, kOfKubernetes) ||
+      variable.value.starts_with("tcp://"))
+    return Use::kElsewhere;
+  return re2::RE2::FullMatch(variable.name, kMeaningless) ? Use::kNone : Use::kSetting;
+}
+
+// A ZooKeeper on loopback is refused too, because containers can share the network of their machine.
+std::string why_refused(const Variable& variable) {
+  if (variable.name.ends_with("_COMMAND")) return "commands in variables are not run; set the value itself";
+  return "ZooKeeper is not supported: each broker would start a cluster of its own. For one broker, remove "
+         "the variable. For several, set "
+         "KAFKA_PROCESS_ROLES and KAFKA_CONTROLLER_QUORUM_VOTERS instead; see docs/start/kafka-image.md";
+}
+
+void apply_variables(const std::vector<Variable>& variables, const Surroundings& surroundings,
+                     Collector& collector) {
+  std::vector<Property> properties;
+  for (const Variable& variable : variables) {
+    const Variable& first = *std::ranges::find(variables, variable.setting, &Variable::setting);
+    if (first.value != variable.value)
+      collector.error(variable.name, fmt::format("{} gives {} another value; remove one of the two",
+                                                 first.name, variable.setting));
+    properties.push_back({variable.setting, variable.value, static_cast<int>(properties.size())});
+  }
+  if (const Status resolved = resolve_providers(properties, surroundings); !resolved)
+    return collector.error("environment", resolved.error().message);
+  for (const Property& property : properties)
+    load_property(property.key, property.value, variables.at(static_cast<size_t>(property.line)).name,
+                  collector);
 }
 
 // Kafka's own default, /tmp/kafka-logs, counts only if it has data.
@@ -93,7 +121,6 @@ void add_image_defaults(bool is_bitnami, const Surroundings& surroundings, Colle
   if (!values.is_set("log.dirs") && !values.is_set("log.dir"))
     load_property("log.dirs", default_log_dir(is_bitnami, surroundings), "the default of KAFKA_LOG_DIRS",
                   collector);
-  if (is_bitnami) add_bitnami_security(surroundings, collector);
 }
 
 }  // namespace
@@ -117,26 +144,34 @@ std::vector<std::string> mounted_properties(const Surroundings& surroundings) {
 }
 
 void load_kafka_variables(const Surroundings& surroundings, Collector& collector) {
-  std::vector<std::string> meaningless, names;
-  std::vector<Property> properties;
-  bool is_bitnami = false;
-  for (Variable& variable : kafka_variables(surroundings)) {
-    is_bitnami |= variable.name.starts_with(kBitnamiPrefix);
-    if (!resolve_secret(variable, surroundings, collector) &&
-        !is_for_a_setting(variable, meaningless, collector))
-      continue;
-    properties.push_back({variable.setting, variable.value, static_cast<int>(names.size())});
-    names.push_back(variable.name);
+  std::vector<Variable> all = kafka_variables(surroundings), settings;
+  std::vector<std::string> ignored;
+  for (Variable& variable : all) {
+    resolve_secret(variable, surroundings, collector);
+    const Use use = use_of(variable);
+    if (use == Use::kSetting) settings.push_back(variable);
+    if (use == Use::kRefused) collector.error(variable.name, why_refused(variable));
+    if (use == Use::kNone)
+      ignored.push_back(variable.name == "KAFKA_OPTS"
+                            ? "KAFKA_OPTS apart from its files for JAAS and Kerberos"
+                            : variable.name);
   }
-  if (const Status resolved = resolve_providers(properties, surroundings); !resolved)
-    return collector.error("environment", resolved.error().message);
-  for (const Property& property : properties)
-    load_property(property.key, property.value, names.at(static_cast<size_t>(property.line)), collector);
-  if (!meaningless.empty())
+  apply_variables(settings, surroundings, collector);
+  const bool is_bitnami =
+      std::ranges::any_of(all, [](const Variable& one) { return one.name.starts_with(kBitnamiPrefix); });
+  add_image_defaults(is_bitnami, surroundings, collector);
+  const std::set<std::string> used =
+      is_bitnami ? add_bitnami_security(surroundings, collector) : std::set<std::string>();
+  for (const Variable& variable : all) {
+    if (is_for_bitnami_security(variable.name) && !used.contains(variable.name))
+      collector.warn(
+          variable.name,
+          "it has no effect, because no listener of KAFKA_CFG_LISTENERS takes its TLS or SASL from it");
+  }
+  if (!ignored.empty())
     collector.warn("environment",
                    fmt::format("these variables have no meaning in this broker and are ignored: {}",
-                               fmt::join(meaningless, ", ")));
-  add_image_defaults(is_bitnami, surroundings, collector);
+                               fmt::join(ignored, ", ")));
 }
 
 void warn_of_kafka_variables(const Surroundings& surroundings, Collector& collector) {

@@ -16,6 +16,7 @@ constexpr std::string_view kAuthorizerKey = "authorizer.class.name", kSuperUsers
 constexpr std::string_view kStandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 config::ConfigError error_in(const config::Values& values, std::string_view key, std::string_view text) {
+  if (!values.is_set(key)) return {std::string(key), std::string(text)};
   return {values.origin(key).where, fmt::format("{}: {}", key, text)};
 }
 

@@ -50,7 +50,7 @@ TEST_F(KafkaVariables, OnlyGetAWarningBesideAConfigurationOrWithoutANode) {
         start({{"KAFKA_CFG_NUM_PARTITIONS", "5"}, {"KAFKA_PORT", "9092"}})}) {
     EXPECT_EQ(result.values.get_string("log.dirs"), "/default");
     EXPECT_FALSE(result.values.is_set("num.partitions") || result.values.is_set("node.id"));
-    EXPECT_THAT(result.warnings, ElementsAre(HasSubstr("KAFKA_CFG_NUM_PARTITIONS.")));
+    EXPECT_THAT(result.warnings, ElementsAre(HasSubstr("not applied as settings: KAFKA_CFG_NUM_PARTITIONS")));
   }
   EXPECT_THAT(start({{"KAFKA_PORT", "9092"}, {"CLUSTER_ID", "x"}}).warnings, testing::IsEmpty());
 }
@@ -83,11 +83,31 @@ TEST_F(KafkaVariables, NameSecretsInFiles) {
 }
 
 TEST_F(KafkaVariables, WhatCannotBeHonoured_IsRefusedByName) {
-  for (const auto& [name, value] : {std::pair("KAFKA_ZOOKEEPER_CONNECT", "zk:2181"),
+  for (const auto& [name, value] : {std::pair("KAFKA_ZOOKEEPER_CONNECT", "localhost:2181"),
                                     {"KAFKA_NODE_ID_COMMAND", "hostname"},
                                     {"KAFKA_SSL_NO_SUCH_THING", "x"},
-                                    {"KAFKA_NUM_PARTITIONS", "many"}})
+                                    {"KAFKA_NUM_PARTITIONS", "many"},
+                                    {"RACK_COMMAND", "hostname"}})
     EXPECT_THAT(errors_of(start({{"KAFKA_NODE_ID", "1"}, {name, value}})), testing::StartsWith(name));
+}
+
+TEST_F(KafkaVariables, ThatContradictEachOther_AreRefused) {
+  EXPECT_THAT(errors_of(start({{"KAFKA_NODE_ID", "1"},
+                               {"KAFKA_CFG_NODE_ID", "1"},
+                               {"KAFKA_AUTHORIZER_CLASS_NAME", "A"},
+                               {"KAFKA_CFG_AUTHORIZER_CLASS_NAME", ""}})),
+              testing::StartsWith("KAFKA_CFG_AUTHORIZER_CLASS_NAME: KAFKA_AUTHORIZER_CLASS_NAME gives"));
+}
+
+TEST_F(KafkaVariables, WithoutEffect_AreNamed) {
+  for (const auto& [name, value] : {std::pair("KAFKA_OPTS", "-javaagent:/x.jar"),
+                                    {"JMX_PORT", "9999"},
+                                    {"KAFKA_CLIENT_USERS", "ada"},
+                                    {"KAFKA_ZOOKEEPER_SASL_ENABLED", "false"}})
+    EXPECT_THAT(start({{"KAFKA_CFG_NODE_ID", "1"}, {name, value}}).warnings, ElementsAre(HasSubstr(name)));
+  EXPECT_THAT(
+      start({{"KAFKA_NODE_ID", "1"}, {"KAFKA_OPTS", "-Djava.security.auth.login.config=/jaas"}}).warnings,
+      testing::IsEmpty());
 }
 
 TEST_F(KafkaVariables, OfBitnami_MakeLoginsAndKeyStores) {
