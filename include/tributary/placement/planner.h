@@ -5,6 +5,7 @@
 // loads. Only running brokers that are not drained and have room get further replicas. Each step takes the
 // earlier ones into account.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -29,6 +30,9 @@ struct Space {
   int64_t capacity = 0;  // 0: it is not known
   int64_t free = 0;
 
+  int64_t percent_used() const {
+    return capacity > 0 ? 100 - free / std::max<int64_t>(capacity / 100, 1) : 0;
+  }
   bool is_fuller_than(int64_t percent, int64_t more_bytes = 0) const {
     return capacity > 0 && capacity - free + more_bytes > capacity / 100 * percent;
   }
@@ -92,6 +96,8 @@ class Planner {
   // Spreads these over racks and brokers, until another plan would change nothing. Replicas stay if their
   // partition is moving, or if their broker is stopped or drained.
   void balance(std::span<const size_t> partitions, Goal goal);
+  // The brokers that balance() has given less than their share, because their disks would be too full.
+  Replicas short_of_room() const;
 
  private:
   std::unique_ptr<Layout> layout_;

@@ -44,9 +44,9 @@ class Fetcher {
     FetchAction action;
   };
 
-  // `held_back` is called for each partition whose backoff is over. While it returns true, the backoff
-  // continues.
-  explicit Fetcher(FetcherOptions options, std::function<bool(const Key&)> held_back = {})
+  // `held_back` is called for each partition whose backoff is over. It returns for how many ms more the
+  // partition rests.
+  explicit Fetcher(FetcherOptions options, std::function<int64_t(const Key&)> held_back = {})
       : options_(std::move(options)), held_back_(std::move(held_back)), session_id_(options_.old_session) {}
 
   // `target` must outlive its entry here. Returns its first task. Unless that is kFetch, call resume() when
@@ -78,6 +78,8 @@ class Fetcher {
   void resume(const Key& key);
   // Call this when the task has failed. The partition fetches again after its backoff.
   void back_off(const Key& key, int64_t now_ms);
+  // The partition is throttled, and fetches nothing until then.
+  void hold_back(const Key& key, int64_t until_ms);
 
  private:
   struct Place {
@@ -109,7 +111,7 @@ class Fetcher {
                       std::vector<Task>& tasks);
 
   FetcherOptions options_;
-  std::function<bool(const Key&)> held_back_;
+  std::function<int64_t(const Key&)> held_back_;
   std::map<Key, Place> partitions_;
   std::set<Key> moved_;  // ready partitions whose position the session does not have yet
   // Partitions to remove from the session. True: the leader's last answer for it was not used.

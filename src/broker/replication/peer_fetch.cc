@@ -42,7 +42,7 @@ PeerFetch::PeerFetch(Shard& shard, PeerFetchOptions options, FetchProbe& probe)
       fetcher_(with_clock(options_.fetcher, shard.node().clock),
                [this](const Key& key) {
                  const auto at = members_.find(key);
-                 return at != members_.end() && held_back(key, *at->second.partition);
+                 return at == members_.end() ? 0 : held_back_ms(key, *at->second.partition);
                }),
       socket_(std::make_shared<net::PeerSocket>(
           shard,

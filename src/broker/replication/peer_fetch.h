@@ -77,8 +77,8 @@ class PeerFetch {
   // Called after the data for a partition has been processed. `part` is valid during the call.
   virtual void fetched(const Key& key, replica::Partition& partition,
                        const wire::FetchResponse::PartitionData& part) = 0;
-  // Returns true if the partition must not be fetched yet, although its back-off is over.
-  virtual bool held_back(const Key&, const replica::Partition&) const { return false; }
+  // Returns for how long the partition must not be fetched, although its back-off is over.
+  virtual int64_t held_back_ms(const Key&, const replica::Partition&) { return 0; }
   // Handles actions other than fetching and backing off. If there is something to do, finish() must follow.
   virtual void act(const Key& key, replica::Partition& partition, const replica::FetchAction& action) = 0;
   // Called with the result of ask_offsets(); finish() must follow here too.
@@ -93,6 +93,7 @@ class PeerFetch {
   void ask_offsets(const Key& key, std::optional<TimestampMs> time = std::nullopt);
   void finish(const Key& key, const Status& done);  // backs off after an error
   void back_off(const Key& key) { fetcher_.back_off(key, now_ms()); }
+  void hold_back(const Key& key, int64_t ms) { fetcher_.hold_back(key, now_ms() + ms); }
   // Wraps `work` so that it can run later on this shard. It does nothing if the partition has been removed by
   // then, even if it has been added again.
   template <typename Work>

@@ -117,12 +117,17 @@ void ReplicaFetcher::fetched(const Key& key, Partition& partition,
   } else {
     behind_.erase(key);
   }
-  if (bytes == 0) return;
-  owner.appended(partition);
-  owner.replicas().note_fetched(partition, bytes, gained_bytes);
-  if (lag <= 0 || !owner.replicas().holds_back(partition, behind_[key])) return;
+  if (bytes > 0) {
+    owner.appended(partition);
+    owner.replicas().note_fetched(partition, bytes, gained_bytes);
+  }
+  // Also without records, or each partition that did not fit into the response would get a fetch beyond the
+  // rate.
+  const int64_t pause_ms =
+      lag > 0 ? owner.replicas().pause_before_fetch(partition, behind_[key], behind_.size()) : 0;
+  if (pause_ms == 0) return;
   throttled_.insert(key);
-  back_off(key);
+  hold_back(key, pause_ms);
 }
 
 int64_t ReplicaFetcher::max_lag() const {
@@ -140,8 +145,9 @@ std::optional<int64_t> ReplicaFetcher::behind_since_ms(const control::Image& ima
   return is_behind ? std::optional(last_fenced_->time_ms) : std::nullopt;
 }
 
-bool ReplicaFetcher::held_back(const Key& key, const Partition& partition) const {
-  return throttled_.contains(key) && owner_of(key).replicas().holds_back(partition, behind_.at(key));
+int64_t ReplicaFetcher::held_back_ms(const Key& key, const Partition& partition) {
+  if (!throttled_.contains(key)) return 0;
+  return owner_of(key).replicas().pause_before_fetch(partition, behind_.at(key), behind_.size());
 }
 
 void ReplicaFetcher::act(const Key& key, Partition& partition, const FetchAction& action) {

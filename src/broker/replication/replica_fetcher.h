@@ -29,7 +29,7 @@ class ReplicaFetcher final : public PeerFetch {
   void on_lost_peer() override;
   void fetched(const Key& key, replica::Partition& partition,
                const wire::FetchResponse::PartitionData& part) override;
-  bool held_back(const Key& key, const replica::Partition& partition) const override;
+  int64_t held_back_ms(const Key& key, const replica::Partition& partition) override;
   void act(const Key& key, replica::Partition& partition, const replica::FetchAction& action) override;
   void take_offsets(const Key& key, replica::Partition& partition, const Offsets& offsets) override;
 

@@ -244,15 +244,25 @@ net::IoThrottle* ShardReplicas::follower_throttle(const replica::Partition& part
   return topic->partitions[index].may_spread ? &partitions.spread_throttle : &partitions.move_throttle;
 }
 
-bool ShardReplicas::holds_back(const replica::Partition& partition, const CatchUpProgress& progress) const {
+// A move takes small steps at an even pace, because a burst would delay the clients of both brokers. The
+// steps are longer if many replicas wait, because each of them is looked at for each step.
+int64_t ShardReplicas::pause_before_fetch(const replica::Partition& partition, CatchUpProgress& progress,
+                                          size_t waiting) const {
+  constexpr int64_t kLongestPauseMs = 1000, kWaitingPerMs = 5;
   net::IoThrottle* throttle = follower_throttle(partition);
-  if (throttle == nullptr) return false;
-  if (throttle == &partitions_.follower_throttle || !progress.lacks_much()) {
+  if (throttle == nullptr) return 0;
+  if (throttle == &partitions_.follower_throttle)
+    return throttle->is_busy(shard_.now_ns()) ? kLongestPauseMs : 0;
+  if (!progress.lacks_much()) {
     partitions_.copy_slots.give_back(partition.topic_id(), partition.name().partition);
   } else if (!partitions_.copy_slots.take(partition.topic_id(), partition.name().partition, now_ms())) {
-    return true;
+    return kLongestPauseMs;
   }
-  return throttle->is_busy(shard_.now_ns());
+  const int64_t step_ms = std::min(1 + static_cast<int64_t>(waiting) / kWaitingPerMs, kLongestPauseMs);
+  const int64_t ahead_ms = throttle->delay_ns(0, shard_.now_ns()) / 1'000'000;
+  if (ahead_ms > step_ms) return std::clamp(ahead_ms - step_ms, step_ms, kLongestPauseMs);
+  throttle->delay_ns(progress.prepay(), shard_.now_ns());
+  return 0;
 }
 
 void ShardReplicas::note_sent(const replica::Partition& partition, size_t bytes) {

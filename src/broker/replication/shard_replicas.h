@@ -59,8 +59,10 @@ class ShardReplicas final : public ReplicaRoles {
   void set_throttles(const Uuid& topic, TopicThrottles throttles) override;
   // Returns true if `follower` gets no records now, because it is behind and the throttled rate is used up.
   bool holds_back(const replica::Partition& partition, NodeId follower) const;
-  // The same for this replica: it is behind and fetches nothing now.
-  bool holds_back(const replica::Partition& partition, const CatchUpProgress& progress) const;
+  // Returns for how many ms this replica, which is behind, must fetch nothing. Its fetcher has `waiting` such
+  // replicas.
+  int64_t pause_before_fetch(const replica::Partition& partition, CatchUpProgress& progress,
+                             size_t waiting) const;
   void note_sent(const replica::Partition& partition, size_t bytes);
   void note_refused(const storage::TopicPartition& name, NodeId follower, wire::ErrorCode error);
   // `gained_bytes` of them have brought the replica closer to its leader.

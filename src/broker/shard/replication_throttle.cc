@@ -62,12 +62,21 @@ size_t CatchUpProgress::advance(Offset end, Offset lag, size_t bytes) {
   const Offset fetched = end - std::exchange(end_, end);
   lag_ = lag;
   if (is_first) least_lag_ = lag;
-  if (is_first || fetched <= 0) return bytes;
+  if (is_first || fetched <= 0) return last_gain_ = bytes;
   const double bytes_per_offset = static_cast<double>(bytes) / static_cast<double>(fetched);
   lacks_much_ = static_cast<double>(lag) * bytes_per_offset > kMuchBytes;
   const Offset gained = std::clamp<Offset>(least_lag_ - lag, 0, fetched);
   least_lag_ = std::min(least_lag_, lag);
-  return static_cast<size_t>(static_cast<double>(gained) * bytes_per_offset);
+  last_gain_ = static_cast<size_t>(static_cast<double>(gained) * bytes_per_offset);
+  const size_t paid = std::min(prepaid_, last_gain_);
+  prepaid_ -= paid;
+  return last_gain_ - paid;
+}
+
+size_t CatchUpProgress::prepay() {
+  const size_t more = last_gain_ - std::min(last_gain_, prepaid_);
+  prepaid_ += more;
+  return more;
 }
 
 void CopySlots::set_count(size_t count) {

@@ -42,11 +42,15 @@ class CatchUpProgress {
   // Takes the log end and the lag after a fetch of `bytes`. Returns the share of `bytes` by which the replica
   // has come closer to its leader than ever before. The rest only makes up for new records.
   size_t advance(Offset end, Offset lag, size_t bytes);
+  // Returns what the next fetch will probably gain, so that other replicas do not use the same part of the
+  // rate. advance() then returns that much less.
+  size_t prepay();
   Offset lag() const { return lag_; }
   bool lacks_much() const { return lacks_much_; }
 
  private:
   Offset end_ = -1, lag_ = 0, least_lag_ = 0;
+  size_t last_gain_ = 0, prepaid_ = 0;
   bool lacks_much_ = false;
 };
 

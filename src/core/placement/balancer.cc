@@ -66,9 +66,12 @@ class Balancer {
   }
 
   bool may_move(const Part& part, Node from, Node to) const {
-    return layout_.may_take(part, to) &&
-           layout_.neighbours(part, to, from) <= layout_.neighbours(part, from, from) &&
-           layout_.has_room(part, to, kFullAfterBalancing);
+    if (!layout_.may_take(part, to) ||
+        layout_.neighbours(part, to, from) > layout_.neighbours(part, from, from))
+      return false;
+    const bool has_room = layout_.has_room(part, to, layout_.balancing_limit);
+    if (!has_room) layout_.short_of_room.insert(to);
+    return has_room;
   }
 
   // ---- counts. A row is a topic, or the number of topics for all of them together.
@@ -101,7 +104,7 @@ class Balancer {
       if (count(row, to) > most || count(part.topic, to) >= count(part.topic, from) ||
           !crosses_average(row, from, to))
         continue;
-      if (may_move(part, from, to) && keeps_bytes_even(part, from, to) && (!best || cost(to) < cost(*best)))
+      if (keeps_bytes_even(part, from, to) && may_move(part, from, to) && (!best || cost(to) < cost(*best)))
         best = to;
     }
     return best;

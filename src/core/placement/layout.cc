@@ -4,6 +4,19 @@
 #include <set>
 
 namespace tributary::placement {
+namespace {
+
+// If even the emptiest disk is almost at the usual limit, as when brokers share one with other programs, that
+// would prevent all moves.
+int64_t balancing_limit_for(const std::vector<Broker>& brokers) {
+  constexpr int64_t kLeastRoom = 10;
+  int64_t emptiest = 100;
+  for (const Broker& broker : brokers)
+    if (broker.is_running && !broker.is_drained) emptiest = std::min(emptiest, broker.space.percent_used());
+  return std::clamp(emptiest + kLeastRoom, kFullAfterBalancing, kFullAfterRepairs);
+}
+
+}  // namespace
 
 Layout::Layout(std::vector<Broker> given, std::span<const Partition> partitions) : brokers(std::move(given)) {
   std::ranges::sort(brokers, {}, &Broker::id);
@@ -22,6 +35,7 @@ Layout::Layout(std::vector<Broker> given, std::span<const Partition> partitions)
     stored_.push_back(broker.load.bytes);
   }
   zones = static_cast<uint32_t>(numbers.size());
+  balancing_limit = balancing_limit_for(brokers);
   shares_.resize(size_t{topics} * size());
   incoming_.resize(size());
   parts.reserve(partitions.size());

@@ -3,6 +3,7 @@
 #pragma once
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
+#include <set>
 
 #include "tributary/placement/planner.h"
 
@@ -69,6 +70,8 @@ class Layout {
   std::vector<Broker> brokers;
   std::vector<Part> parts;
   uint32_t topics = 1, zones = 0;
+  int64_t balancing_limit = kFullAfterBalancing;  // in percent
+  std::set<Node> short_of_room;
 
  private:
   std::vector<uint32_t> zones_;

@@ -52,7 +52,7 @@ void count_movable(const Layout& layout, const Layout::Part& part, std::vector<Z
 
 }  // namespace
 
-std::vector<double> find_levels(const Layout& layout, const std::vector<Layout::Part*>& movable) {
+std::vector<double> find_levels(Layout& layout, const std::vector<Layout::Part*>& movable) {
   std::vector<Zone> zones(layout.zones);
   std::vector<double> levels(layout.size()), limits(layout.size(), INFINITY);
   double all = 0;
@@ -64,7 +64,7 @@ std::vector<double> find_levels(const Layout& layout, const std::vector<Layout::
     zones[layout.zone_of(node)].most += levels[node];
     all += levels[node];
     // No move helps a disk that other programs have filled.
-    if (const int64_t limit = layout.bytes_at(node, kFullAfterBalancing);
+    if (const int64_t limit = layout.bytes_at(node, layout.balancing_limit);
         layout.brokers[node].space.capacity > 0 && limit > 0)
       limits[node] = static_cast<double>(limit);
   }
@@ -85,7 +85,10 @@ std::vector<double> find_levels(const Layout& layout, const std::vector<Layout::
   });
   for (const Zone& zone : zones) {
     const double own = level_for(share_of(zone, common), [&](double level) { return fill(zone, level); });
-    for (const Node node : zone.members) levels[node] = std::min(own, limits[node]);
+    for (const Node node : zone.members) {
+      levels[node] = std::min(own, limits[node]);
+      if (limits[node] < own) layout.short_of_room.insert(node);
+    }
   }
   return levels;
 }

@@ -82,6 +82,10 @@ Replicas Planner::replicas_of(size_t partition) const {
 
 Load Planner::load_of(int32_t broker) const { return layout_->brokers.at(layout_->find(broker)).load; }
 
+Replicas Planner::short_of_room() const {
+  return layout_->ids_of({layout_->short_of_room.begin(), layout_->short_of_room.end()});
+}
+
 void Planner::note_existing(const Replicas& replicas) {
   for (const Node node : layout_->find(replicas)) {
     ++layout_->share(0, node).replicas;

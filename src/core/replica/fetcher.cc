@@ -105,14 +105,19 @@ void Fetcher::back_off(const Key& key, int64_t now_ms) {
   if (at != partitions_.end()) take_time_off(key, at->second, now_ms);
 }
 
+void Fetcher::hold_back(const Key& key, int64_t until_ms) {
+  const auto at = partitions_.find(key);
+  if (at != partitions_.end()) rest_until(key, at->second, until_ms);
+}
+
 void Fetcher::wake_resting(int64_t now_ms) {
   while (!resting_.empty() && resting_.begin()->first <= now_ms) {
     const auto [until, key] = *resting_.begin();
     resting_.erase(resting_.begin());
     const auto at = partitions_.find(key);
     if (at == partitions_.end() || at->second.rests_until != until) continue;
-    if (held_back_ && held_back_(key)) {
-      rest_until(key, at->second, now_ms + std::max<int64_t>(options_.backoff_ms, 1));
+    if (const int64_t more_ms = held_back_ ? held_back_(key) : 0; more_ms > 0) {
+      rest_until(key, at->second, now_ms + more_ms);
     } else {
       resume(key);
     }

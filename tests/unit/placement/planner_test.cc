@@ -150,6 +150,18 @@ TEST(Planner, SmallDisk_IsRelieved) {
   EXPECT_LT(cluster.balanced().load(1).bytes, 800 * kMiB);
 }
 
+TEST(Planner, DisksThatAreAllAlmostAtTheLimit_AreBalancedOrNamed) {
+  Cluster cluster("aa");
+  cluster.add(std::vector<Replicas>(10, {1}), 10 * kMiB);
+  for (Broker& broker : cluster.brokers) broker.space = {1000 * kMiB, 255 * kMiB};
+  EXPECT_EQ(cluster.balanced().load(2).replicas, 5);
+  for (Broker& broker : cluster.brokers) broker.space.free = 120 * kMiB;
+  Planner planner = cluster.planner();
+  planner.balance(std::vector<size_t>{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}, Planner::Goal::kBytesAndCounts);
+  EXPECT_EQ(planner.load_of(2).replicas, 2);
+  EXPECT_THAT(planner.short_of_room(), ElementsAre(2));
+}
+
 // Up to 30 topics of very different sizes, whose partitions may differ too.
 void fill(Cluster& cluster, size_t most_factor, size_t least_factor, Random& random) {
   for (uint64_t topics = 1 + random.below(30); topics > 0; --topics)

@@ -375,7 +375,7 @@ TEST_F(FetcherTest, TimeOffIsOver_HeldBack_RestsOnUntilItIsNot) {
   Replica own("f");
   FollowerState follower(*own.log, LeaderEpoch{1}, 0);
   bool held = true;
-  Fetcher fetcher({.self = NodeId{2}}, [&](const Fetcher::Key&) { return held; });
+  Fetcher fetcher({.self = NodeId{2}}, [&](const Fetcher::Key&) { return held ? 1000 : 0; });
   fetcher.add(key_, follower);
   fetcher.back_off(key_, now_);
   for (int i = 0; i < 3; ++i) {

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "cluster/elections.h"
+#include "cluster/imbalance.h"
 #include "cluster/problems.h"
-#include "moves/cluster_view.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/cluster_verbs.h"
 #include "tributary/ops/wait_notes.h"

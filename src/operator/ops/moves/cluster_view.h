@@ -1,7 +1,7 @@
 // Asks the brokers for what the planner needs.
 #pragma once
-#include "cluster/survey.h"
 #include "moves/replica_plan.h"
+#include "tributary/ops/session.h"
 
 namespace tributary::ops {
 
@@ -9,8 +9,5 @@ namespace tributary::ops {
 Result<ClusterView> read_brokers(Cluster& cluster, const Metadata& targets);
 // With the sizes of all partitions and disks.
 Result<ClusterView> read_view(Cluster& cluster, const Metadata& targets);
-
-// Returns warnings for brokers that are empty, or whose disks are filling up.
-std::vector<Problem> find_imbalance(Cluster& cluster, const Survey& survey);
 
 }  // namespace tributary::ops

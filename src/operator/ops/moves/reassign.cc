@@ -9,6 +9,7 @@
 
 #include "moves/moves.h"
 #include "tributary/ops/spans.h"
+#include "tributary/placement/racks.h"
 #include "tributary/wire/messages/alter_partition_reassignments.h"
 #include "tributary/wire/messages/elect_leaders.h"
 #include "tributary/wire/own_tags.h"
@@ -140,12 +141,31 @@ Result<std::vector<ReplicaMove>> start_moves(Session& session, Metadata targets,
   }
 }
 
-void note_loads(Session& session, const Metadata& targets, const std::vector<ReplicaMove>& moves) {
+void warn_of_fewer_racks(Report& report, const ClusterView& view, const std::vector<ReplicaMove>& moves) {
+  placement::Racks racks;
+  for (const placement::Broker& broker : view.brokers) racks.add(broker.id, broker.rack);
+  const auto loses_a_rack = [&](const ReplicaMove& move) {
+    return racks.is_crowded(move.to) && racks.count(move.to).size() < racks.count(move.from).size();
+  };
+  const auto first = std::ranges::find_if(moves, loses_a_rack);
+  if (first == moves.end()) return;
+  report.note(
+      fmt::format("warning: {} partition(s), such as {}-{}, get two replicas in one rack, so the loss of "
+                  "that rack can stop their writes",
+                  std::ranges::count_if(moves, loses_a_rack), first->topic, first->partition));
+}
+
+void note_effects(Session& session, const Metadata& targets, const std::vector<ReplicaMove>& moves,
+                  bool dry_run) {
   if (std::ranges::all_of(
           moves, [](const ReplicaMove& move) { return std::ranges::is_permutation(move.from, move.to); }))
     return;
-  const auto view = read_view(session.cluster(), targets);
-  if (!view) return session.report.note("cannot tell the loads of the brokers: " + view.error().message);
+  const auto view =
+      dry_run ? read_view(session.cluster(), targets) : read_brokers(session.cluster(), targets);
+  if (!view)
+    return session.report.note("cannot tell the racks and loads of the brokers: " + view.error().message);
+  warn_of_fewer_racks(session.report, *view, moves);
+  if (!dry_run) return;
   for (const std::string& line : describe_loads(*view, moves)) session.report.note(line);
 }
 
@@ -200,7 +220,7 @@ Result<MoveChanges> reassign(Session& session, const Metadata& targets, const Mo
   } else if (report.empty() && !session.report.failed()) {
     session.report.note("nothing to move");
   }
-  if (options.dry_run) note_loads(session, targets, changes.awaited);
+  note_effects(session, targets, changes.awaited, options.dry_run);
   changes.awaited.insert(changes.awaited.end(), under_way->begin(), under_way->end());
   std::ranges::sort(changes.awaited, {},
                     [](const ReplicaMove& move) { return std::tie(move.topic, move.partition); });

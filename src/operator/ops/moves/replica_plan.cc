@@ -21,6 +21,13 @@ int64_t size_in(const ClusterView& view, const std::string& topic, int32_t parti
   return size == view.sizes.end() ? 0 : size->second;
 }
 
+// Returns the replicas that are being added. The planner redirects the first one.
+std::vector<int32_t> slowest_first(const PartitionInfo& partition) {
+  std::vector<int32_t> adding = partition.adding;
+  std::ranges::sort(adding, {}, [&](int32_t id) { return std::pair(has_broker(partition.isr, id), id); });
+  return adding;
+}
+
 // All partitions of a view, in the order of their names, with a planner for them.
 class ViewPlan {
  public:
@@ -56,7 +63,7 @@ class ViewPlan {
       const auto [topic, partition] = entries[i];
       if (i > 0 && topic != entries[i - 1].topic) ++number;
       partitions.push_back({number, partition->replicas, size_in(view, topic->name, partition->index),
-                            partition->adding, partition->removing});
+                            slowest_first(*partition), partition->removing});
     }
     return partitions;
   }
@@ -82,8 +89,8 @@ ReplicaMove move_of(const TopicInfo& topic, const PartitionInfo& partition, std:
   return {topic.name, partition.index, partition.replicas, std::move(to), partition.is_moving()};
 }
 
-Result<std::vector<ReplicaMove>> plan_balance(const ClusterView& view, const Metadata& chosen, size_t factor,
-                                              Planner::Goal goal) {
+Result<BalancePlan> plan_balance(const ClusterView& view, const Metadata& chosen, size_t factor,
+                                 Planner::Goal goal) {
   std::set<std::pair<std::string_view, int32_t>> names;
   for (const TopicInfo& topic : chosen.topics)
     for (const PartitionInfo& partition : topic.partitions) names.emplace(topic.name, partition.index);
@@ -101,7 +108,7 @@ Result<std::vector<ReplicaMove>> plan_balance(const ClusterView& view, const Met
   std::vector<ReplicaMove> moves;
   moves.reserve(indexes.size());
   for (const size_t index : indexes) moves.push_back(plan.move(index));
-  return moves;
+  return BalancePlan{std::move(moves), plan.planner.short_of_room()};
 }
 
 Result<std::vector<ReplicaMove>> plan_leaving(ClusterView view, int32_t broker, int32_t successor) {

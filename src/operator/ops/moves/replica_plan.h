@@ -24,9 +24,13 @@ ReplicaMove move_of(const TopicInfo& topic, const PartitionInfo& partition, std:
 // The plans have a move for each partition that they have looked at, also if it stays as it is. If a move is
 // under way to a broker that does not run, they choose another one.
 
+struct BalancePlan {
+  std::vector<ReplicaMove> moves;
+  std::vector<int32_t> short_of_room;  // these brokers get less than their share
+};
 // Spreads the partitions of `chosen` over racks and brokers. A factor of 0 keeps their number of replicas.
-Result<std::vector<ReplicaMove>> plan_balance(const ClusterView& view, const Metadata& chosen, size_t factor,
-                                              placement::Planner::Goal goal);
+Result<BalancePlan> plan_balance(const ClusterView& view, const Metadata& chosen, size_t factor,
+                                 placement::Planner::Goal goal);
 // Moves all replicas away from a broker. The successor, unless it is -1, gets those that it does not have.
 Result<std::vector<ReplicaMove>> plan_leaving(ClusterView view, int32_t broker, int32_t successor = -1);
 // Changes only the preferred leaders of a broker's partitions.

@@ -25,10 +25,15 @@ Result<std::vector<ReplicaMove>> moves_to(const Metadata& topics, const std::str
   return moves;
 }
 
-void note_limits_of(Session& session, const ClusterView& view) {
+void note_limits_of(Session& session, const ClusterView& view, const BalancePlan& plan) {
   if (!view.why_no_sizes.empty())
     session.report.note("the plan goes only by the number of replicas, because " + view.why_no_sizes);
   for (const placement::Broker& broker : view.brokers) {
+    if (std::ranges::count(plan.short_of_room, broker.id) > 0)
+      session.report.note(
+          fmt::format("warning: broker {} gets less than its share, because its disks would be too full; "
+                      "they are {}% full now",
+                      broker.id, broker.space.percent_used()));
     if (!broker.is_running)
       session.report.note(
           fmt::format("broker {0} does not run, and keeps its replicas. If it is lost, run: tributary broker "
@@ -54,9 +59,11 @@ Result<MoveChanges> topic_reassign(Session& session, const TopicReassignOptions&
   const auto plan = [&](const Metadata& targets) -> Result<std::vector<ReplicaMove>> {
     if (by_hand) return moves_to(chosen, options.to);
     TRIBUTARY_ASSIGN(const ClusterView view, read_view(session.cluster(), targets));
-    if (std::exchange(is_first, false)) note_limits_of(session, view);
     // One topic must not make up for the bytes of all others.
-    return plan_balance(view, chosen, factor, options.all ? Goal::kBytesAndCounts : Goal::kCounts);
+    TRIBUTARY_ASSIGN(BalancePlan balance,
+                     plan_balance(view, chosen, factor, options.all ? Goal::kBytesAndCounts : Goal::kCounts));
+    if (std::exchange(is_first, false)) note_limits_of(session, view, balance);
+    return std::move(balance.moves);
   };
   return reassign(session, all, plan,
                   {.dry_run = options.dry_run,

@@ -7,6 +7,8 @@
 #include "cluster/brokers.h"
 #include "topics/share_configs.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/base/text.h"
+#include "tributary/config/setting.h"
 #include "tributary/control/share_settings.h"
 
 namespace tributary::ops {
@@ -83,6 +85,18 @@ void warn_of_dead_letter_topic(Session& session, const std::vector<ConfigChange>
   }
 }
 
+// Brokers store any name, as Kafka's do, because it may be for a plug-in.
+void warn_of_misspellings(Session& session, const std::vector<ConfigChange>& changes) {
+  std::vector<std::string> names;
+  for (const config::Setting& setting : config::broker_settings()) names.emplace_back(setting.name);
+  for (const ConfigChange& one : changes) {
+    if (one.operation == ConfigOperation::kDelete || config::find_setting(one.name) != nullptr) continue;
+    if (const auto meant = nearest(one.name, names))
+      session.report.footnote(fmt::format(
+          "warning: brokers have no setting {}, so it has no effect; did you mean {}?", one.name, *meant));
+  }
+}
+
 Result<std::vector<ConfigOutcome>> change(Session& session, const ConfigChangeOptions& options,
                                           const std::vector<ConfigChange>& changes) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
@@ -90,7 +104,10 @@ Result<std::vector<ConfigOutcome>> change(Session& session, const ConfigChangeOp
   auto outcomes =
       alter_configs(session, resources, changes, options.dry_run ? Commitment::kDryRun : Commitment::kReally);
   if (!outcomes) return tl::unexpected(explain_absent_broker(session.cluster(), resources, outcomes.error()));
-  if (!session.report.failed()) warn_of_dead_letter_topic(session, changes);
+  if (session.report.failed()) return outcomes;
+  warn_of_dead_letter_topic(session, changes);
+  if (std::ranges::count(resources, ConfigResource::Type::kBroker, &ConfigResource::type) > 0)
+    warn_of_misspellings(session, changes);
   return outcomes;
 }
 

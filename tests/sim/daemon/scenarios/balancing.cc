@@ -103,6 +103,26 @@ void move_ends_although_writes_are_faster_than_its_rate(Site& site) {
   }
 }
 
+void many_small_partitions_keep_the_rate(Site& site) {
+  prepare(site);
+  site.settings["replica.fetch.response.max.bytes"] = "100000";
+  site.form();
+  site.tool("topic create orders -p {}", kPartitions);
+  site.place("orders", {1, 2, 3});
+  for (int partition = 0; partition < kPartitions; ++partition)
+    site.produce("orders", Range{0, 8, 10'000}, partition);
+  site.form({4});
+  slow_down(site);
+  site.tool("topic reassign orders --to 1,4,3");
+  THROUGHOUT(5 * kSecond, moves(site) >= kPartitions / 2);
+}
+
+void mistakes_get_a_warning(Site& site) {
+  form(site, {1, 2, 3, 4});
+  says(site.attempt("broker replace 2 4 --dry-run"), 0, {"get two replicas in one rack"});
+  says(site.attempt("config set --broker-defaults balance.mod=spares"), 0, {"did you mean balance.mode?"});
+}
+
 void survivor_takes_over(Site& site) {
   const int filled = form(site);
   slow_down(site);
@@ -195,6 +215,7 @@ void lost_target_is_replaced(Site& site) {
 const Subject kSubject("balancing",
                        {SCENARIO(new_brokers_get_their_share), SCENARIO(stopped_broker_keeps_its_rack),
                         SCENARIO(move_ends_although_writes_are_faster_than_its_rate),
+                        SCENARIO(many_small_partitions_keep_the_rate), SCENARIO(mistakes_get_a_warning),
                         SCENARIO(survivor_takes_over), SCENARIO(restarts_move_nothing),
                         SCENARIO(nothing_moves_until_healing_is_turned_on), SCENARIO(lost_rack_is_waited_for),
                         SCENARIO(many_lost_brokers_are_waited_for), SCENARIO(drained_broker_is_waited_for),

@@ -75,6 +75,9 @@ TEST(MovedReplica, NewRecordsDoNotCountTowardsItsRate) {
   EXPECT_TRUE(progress.lacks_much());
   EXPECT_EQ(progress.advance(300, 99'950, 100'000), 0U) << "150 records were written";
   EXPECT_EQ(progress.advance(400, 99'850, 100'000), 50'000U);
+  EXPECT_EQ(progress.prepay(), 50'000U);
+  EXPECT_EQ(progress.prepay(), 0U);
+  EXPECT_EQ(progress.advance(500, 99'750, 100'000), 50'000U);
 }
 
 TEST(MovedReplica, WaitsForASlot_ButNotForOneWhoseLeaderIsGone) {
