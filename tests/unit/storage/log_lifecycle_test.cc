@@ -430,6 +430,21 @@ TEST_F(LogLifecycleTest, Recovery_ProducersAndTransactions_AreRebuilt) {
   }
 }
 
+TEST_F(LogLifecycleTest, Truncate_IntoSegmentWithUnusableIndex_KeepsAbortedTransactions) {
+  config_.segment_bytes = 2000;
+  config_.index_interval_bytes = 100;
+  open();
+  ASSERT_TRUE(append(*log_, make_batch({.producer_id = 2, .transactional = true})));
+  ASSERT_TRUE(append(*log_, make_marker(2, 0, true), AppendOrigin::kCoordinator));
+  fill(60);
+  ASSERT_TRUE(fs_.remove("/logs/t-0/00000000000000000000.index"));
+  ASSERT_TRUE(log_->truncate_to(4));
+  const auto back = read(*log_, {0, 10000, Isolation::kCommitted, true}, log_->end_offset());
+  ASSERT_TRUE(back);
+  ASSERT_EQ(back->aborted.size(), 1u);
+  EXPECT_EQ(back->aborted[0].first_offset, 0);
+}
+
 TEST_F(LogLifecycleTest, CleanOpen_MissingIndex_IsRebuilt) {
   config_.segment_bytes = 2000;
   config_.index_interval_bytes = 100;

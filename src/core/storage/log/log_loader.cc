@@ -103,12 +103,8 @@ Status LogLoader::drop_empty_segments() {
 }
 
 Result<bool> LogLoader::is_overtaken(size_t i) {
-  const auto loaded = load_segment(place(), bases_[i - 1], options_.now);
-  if (loaded) return loaded->next_offset > bases_[i];
-  if (loaded.error().code != Errc::kCorruption) return tl::unexpected<Error>(loaded.error());
-  TRIBUTARY_ASSIGN(const auto scanned, scan_segment(place(), bases_[i - 1], options_.now,
-                                                    [](auto&, const auto&, ByteView) { return Status{}; }));
-  return scanned.next_offset > bases_[i];
+  TRIBUTARY_ASSIGN(const auto before, load_or_scan_segment(place(), bases_[i - 1], options_.now));
+  return before.next_offset > bases_[i];
 }
 
 Status LogLoader::read_metadata() {

@@ -174,10 +174,7 @@ Status Log::Impl::cut_files(const std::vector<Offset>& later, const BatchBoundar
 Result<LoadedSegment> Log::Impl::load_to_append(ptrdiff_t index) const {
   TRIBUTARY_ASSERT(index >= 0 && index < std::ssize(*sealed));
   const Offset base = (*sealed)[static_cast<size_t>(index)]->base;
-  const SegmentPlaceInfo place{fs, directory, config.index_interval_bytes};
-  auto loaded = load_segment(place, base, last_now);
-  if (loaded || loaded.error().code != Errc::kCorruption) return loaded;
-  return scan_segment(place, base, last_now, [](auto&, const auto&, ByteView) { return Status{}; });
+  return load_or_scan_segment({fs, directory, config.index_interval_bytes}, base, last_now);
 }
 
 // Makes a sealed segment active. Returns the later segments, which no longer belong to the log.

@@ -167,6 +167,15 @@ Result<LoadedSegment> scan_segment(const SegmentPlaceInfo& place, Offset base, T
   return loaded;
 }
 
+Result<LoadedSegment> load_or_scan_segment(const SegmentPlaceInfo& place, Offset base, TimestampMs now) {
+  auto loaded = load_segment(place, base, now);
+  if (loaded || loaded.error().code != Errc::kCorruption) return loaded;
+  TRIBUTARY_ASSIGN(LoadedSegment scanned,
+                   scan_segment(place, base, now, [](auto&, const auto&, ByteView) { return Status{}; }));
+  TRIBUTARY_TRY(open_txn_index(place, *scanned.segment));
+  return scanned;
+}
+
 Result<std::shared_ptr<Segment>> load_sealed(const SegmentPlaceInfo& place, Offset base) {
   auto segment = std::make_shared<Segment>(place.fs, place.directory, base);
   TRIBUTARY_ASSIGN(const auto log, place.fs.open(segment->path(SegmentPart::kLog), OpenMode::kRead));

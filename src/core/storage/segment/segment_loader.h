@@ -37,6 +37,10 @@ using OnBatch = std::function<Status(ActiveSegment&, const BatchHeader&, ByteVie
 Result<LoadedSegment> scan_segment(const SegmentPlaceInfo& place, Offset base, TimestampMs now,
                                    const OnBatch& on_batch, Offset synced_end = -1);
 
+// Loads a segment, or scans it if its offset or time index does not match the log. It keeps its transaction
+// index either way: without that, consumers would read aborted records as committed.
+Result<LoadedSegment> load_or_scan_segment(const SegmentPlaceInfo& place, Offset base, TimestampMs now);
+
 // Loads a segment that is not the last one and checks only sizes and last index entries. Returns kCorruption
 // if its indexes are unusable.
 Result<std::shared_ptr<Segment>> load_sealed(const SegmentPlaceInfo& place, Offset base);
