@@ -445,6 +445,24 @@ TEST_F(LogLifecycleTest, Truncate_IntoSegmentWithUnusableIndex_KeepsAbortedTrans
   EXPECT_EQ(back->aborted[0].first_offset, 0);
 }
 
+TEST_F(LogLifecycleTest, Truncate_AtDamageInSealedSegment_LeavesNothingBehindIt) {
+  config_.segment_bytes = 2000;
+  config_.index_interval_bytes = 100;
+  open();
+  const std::string path = "/logs/t-0/00000000000000000000";
+  fill(8);
+  const Offset in_first_segment = log_->end_offset() - 1;
+  ASSERT_EQ(log_->segment_count(), 1u);
+  const uint64_t middle = log_->size_bytes() / 2;
+  fill(60);
+  const auto file = fs_.open(path + ".log", OpenMode::kReadWrite);
+  const ByteView damage = as_bytes("damage");
+  ASSERT_TRUE((*file)->write_at(middle, {&damage, 1}));
+  ASSERT_TRUE(fs_.remove(path + ".index"));
+  ASSERT_TRUE(log_->truncate_to(in_first_segment));
+  EXPECT_EQ(*(*file)->size(), log_->size_bytes());
+}
+
 TEST_F(LogLifecycleTest, CleanOpen_MissingIndex_IsRebuilt) {
   config_.segment_bytes = 2000;
   config_.index_interval_bytes = 100;

@@ -102,8 +102,9 @@ Status Log::Impl::restore_directory() {
 // Copies what a truncation removes from the segment that stays. Later segments are moved instead.
 Status Log::Impl::keep_tail(const ActiveSegment& kept, const BatchBoundary& end, const std::string& keep_in) {
   TRIBUTARY_TRY(create_folder(keep_in));
-  if (end.position == kept.size) return {};
-  TRIBUTARY_TRY(copy_part(end.position, kept.size - end.position, *kept.log, fs,
+  TRIBUTARY_ASSIGN(const uint64_t file_size, kept.log->size());
+  if (end.position >= file_size) return {};
+  TRIBUTARY_TRY(copy_part(end.position, file_size - end.position, *kept.log, fs,
                           segment_path(keep_in, end.offset, kLogSuffix)));
   return fs.sync_directory(keep_in);
 }
@@ -136,7 +137,8 @@ Status Log::Impl::truncate_to(Offset offset, const std::string& keep_in) {
   }
   const ActiveSegment& kept = earlier.segment ? *earlier.segment : *active;
   TRIBUTARY_ASSIGN(const BatchBoundary end, boundary_at(kept, offset));
-  const bool copied = end.position < kept.size && end.offset < lent_below;
+  TRIBUTARY_ASSIGN(const uint64_t file_size, kept.log->size());  // a damaged segment ends before its file
+  const bool copied = end.position < std::max(file_size, kept.size) && end.offset < lent_below;
   Status prepared = keep_in.empty() ? Status{} : keep_tail(kept, end, keep_in);
   if (prepared) prepared = prepare_cut(kept, end, copied);
   if (!prepared && !keep_in.empty()) (void)fs.remove_all(keep_in);
@@ -193,7 +195,8 @@ std::vector<Offset> Log::Impl::reopen(LoadedSegment loaded) {
 }
 
 Status Log::Impl::cut_active(const BatchBoundary& end, bool copied) {
-  if (end.position < active->size) {
+  TRIBUTARY_ASSIGN(const uint64_t file_size, active->log->size());
+  if (end.position < std::max(file_size, active->size)) {
     TRIBUTARY_TRY(copied ? continue_in_copy() : active->log->truncate(end.position));
     active->forget_from(end.offset, end.position);
     TRIBUTARY_TRY(find_max_timestamp(*active));
