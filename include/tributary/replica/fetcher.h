@@ -125,6 +125,7 @@ class Fetcher {
   int32_t session_epoch_ = 0;  // 0: the next fetch begins a session
   ResponseTimes times_;        // of the last fetch
   int64_t told_no_news_ms_ = 0;
+  bool is_without_session_ = false;  // the leader keeps none
   bool awaiting_ = false;
   bool added_since_ = false;
   int64_t held_back_at_ = INT64_MAX;  // from then on the leader counts as holding back the outstanding fetch

@@ -157,7 +157,9 @@ int32_t Fetcher::longest_wait(int64_t now_ms) {
     soon = std::min(soon, task_wait_ms_);
     task_wait_ms_ = next_pause(task_wait_ms_, 0, kLongestTaskWaitMs);
   }
-  if (now_ms < hasty_until_) soon = std::min(soon, kHeldBackMs);
+  // If the first fetch of a session were given up, the leader could keep a session that nobody closes.
+  const bool begins_session = session_epoch_ == 0 && !is_without_session_;
+  if (now_ms < hasty_until_ || begins_session) soon = std::min(soon, kHeldBackMs);
   return static_cast<int32_t>(std::min<int64_t>(soon, options_.max_wait_ms));
 }
 
@@ -213,7 +215,8 @@ void Fetcher::forget(wire::FetchRequest& request) {
 }
 
 void Fetcher::take_session(const wire::FetchResponse& answer) {
-  if (answer.session_id == 0) {  // the leader keeps no session: each fetch names all partitions
+  is_without_session_ = answer.session_id == 0;
+  if (is_without_session_) {  // each fetch names all partitions
     session_id_ = 0;
     return begin_session();
   }

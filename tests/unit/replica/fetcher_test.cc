@@ -439,6 +439,8 @@ TEST_F(FetcherTest, SomebodyComesBackSoon_TheFetchWaitsNoLongerThanThat) {
   fetcher.add(key_, follower);
   fetcher.add({topic_id(2), 0}, idle);
   const auto wait = [&] { return fetcher.next(now_)->max_wait_ms; };
+  ASSERT_TRUE(fetcher.next(now_));
+  fetcher.on_answer({}, now_);
   EXPECT_EQ(wait(), 500);
   fetcher.on_answer(refusal(ErrorCode::kUnknownLeaderEpoch), now_);
   EXPECT_EQ(wait(), 10);
@@ -462,6 +464,8 @@ TEST_F(FetcherTest, AddedWhileAFetchIsHeldBack_ThatIsGivenUpOnce) {
   Fetcher fetcher = make();
   fetcher.add(key_, idle);
   ASSERT_TRUE(fetcher.next(now_));
+  fetcher.on_answer({.session_id = 7}, now_);
+  ASSERT_TRUE(fetcher.next(now_));
   EXPECT_EQ(fetcher.give_up_time(), INT64_MAX);
   fetcher.add({topic_id(2), 0}, moved);
   EXPECT_EQ(fetcher.give_up_time(), now_ + 10);
@@ -474,6 +478,19 @@ TEST_F(FetcherTest, AddedWhileAFetchIsHeldBack_ThatIsGivenUpOnce) {
   EXPECT_EQ(fetcher.give_up_time(), INT64_MAX);
   fetcher.add({topic_id(2), 0}, moved);
   EXPECT_EQ(fetcher.give_up_time(), INT64_MAX) << "however many are added, every other fetch is answered";
+}
+
+// Otherwise the leader would keep a session whose id this broker never learns.
+TEST_F(FetcherTest, FetchThatBeginsASession_IsNeverGivenUp) {
+  Replica own("f");
+  FollowerState follower(*own.log, LeaderEpoch{1}, 0);
+  Fetcher fetcher = make();
+  fetcher.add(key_, follower);
+  EXPECT_EQ(fetcher.next(now_)->max_wait_ms, 10);
+  fetcher.add({topic_id(2), 0}, follower);
+  EXPECT_EQ(fetcher.give_up_time(), INT64_MAX);
+  fetcher.on_answer({}, now_);
+  EXPECT_EQ(fetcher.next(now_)->max_wait_ms, 500) << "a leader that keeps no sessions is not polled";
 }
 
 // A fetch that is given up ends the session, and the next one names all partitions.
