@@ -78,10 +78,11 @@ class ReloadableTls final : public TlsServer, public TlsClient {
   std::set<std::string> kept_names_;
   mutable Mutex mutex_;
   std::shared_ptr<const Context> context_ GUARDED_BY(mutex_);
-  config::SecuritySettings wanted_ GUARDED_BY(mutex_);
+  std::shared_ptr<const config::SecuritySettings> wanted_ GUARDED_BY(mutex_);
   bool settings_changed_ GUARDED_BY(mutex_) = false;
   std::optional<std::string> failure_ GUARDED_BY(mutex_);
   // Of refresh():
+  std::vector<std::string> files_;
   std::string seen_stamp_;
   std::string tried_stamp_;
   TimestampMs tried_at_ = 0;

@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "certificate.h"
+#include "store_checks.h"
 #include "tributary/base/clock.h"
 
 namespace tributary::transport {
@@ -195,6 +196,7 @@ Result<std::shared_ptr<const Context>> make_context(Side side, const SecuritySet
   context->side = side;
   context->settings = settings;
   TRIBUTARY_ASSIGN(context->stores, load_stores(settings));
+  context->certificates = certificates_in_use(context->stores);
   context->openssl.reset(SSL_CTX_new(side == Side::kServer ? TLS_server_method() : TLS_client_method()));
   if (!context->openssl) return fail(Errc::kIo, "OpenSSL cannot be set up: " + openssl_error());
   TRIBUTARY_TRY(set_protocol(*context));

@@ -15,6 +15,7 @@ struct Context {
   Side side = Side::kServer;
   config::SecuritySettings settings;
   Stores stores;
+  std::vector<CertificateInUse> certificates;  // of the stores
   PrincipalRules rules;
   bool checks_host = true;
   Owned<SSL_CTX, SSL_CTX_free> openssl;

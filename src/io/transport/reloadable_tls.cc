@@ -19,14 +19,15 @@ ReloadableTls::ReloadableTls(std::shared_ptr<const Context> context, NodeUse use
     : use_(use),
       advertised_host_(std::move(advertised_host)),
       context_(std::move(context)),
-      wanted_(context_->settings),
+      wanted_(std::make_shared<const config::SecuritySettings>(context_->settings)),
+      files_(files_of(context_->settings)),
       seen_stamp_(stamp),
       tried_stamp_(std::move(stamp)) {}
 
 Result<std::shared_ptr<ReloadableTls>> ReloadableTls::open(Side side,
                                                            const config::SecuritySettings& settings,
                                                            NodeUse use, std::string advertised_host) {
-  std::string stamp = stamp_of_files(settings);
+  std::string stamp = stamp_of_files(files_of(settings));
   TRIBUTARY_ASSIGN(auto context, make_context(side, settings));
   return std::shared_ptr<ReloadableTls>(
       new ReloadableTls(std::move(context), use, std::move(advertised_host), std::move(stamp)));
@@ -56,8 +57,8 @@ bool ReloadableTls::change_settings(const config::SecuritySettings& settings) {
     return entries;
   };
   const Lock lock(mutex_);
-  if (of_tls(settings) == of_tls(wanted_)) return false;
-  wanted_ = settings;
+  if (of_tls(settings) == of_tls(*wanted_)) return false;
+  wanted_ = std::make_shared<const config::SecuritySettings>(settings);
   return settings_changed_ = true;
 }
 
@@ -75,16 +76,17 @@ Result<std::shared_ptr<const Context>> ReloadableTls::load_next(const config::Se
 
 Result<bool> ReloadableTls::refresh(TimestampMs now) {
   Lock lock(mutex_);
-  const config::SecuritySettings settings = wanted_;
+  const auto settings = wanted_;
   const bool settings_changed = std::exchange(settings_changed_, false);
   const bool retry = failure_ && std::abs(now - tried_at_) >= kRetryMs;
   lock.unlock();
-  const std::string stamp = stamp_of_files(settings);
+  if (settings_changed) files_ = files_of(*settings);
+  const std::string stamp = stamp_of_files(files_);
   const bool is_at_rest = std::exchange(seen_stamp_, stamp) == stamp;
   const bool is_new = settings_changed || stamp != tried_stamp_;
   if (!settings_changed && !(is_at_rest && (is_new || retry))) return false;
-  auto next = load_next(settings, now);
-  const bool was_written_meanwhile = stamp_of_files(settings) != stamp;
+  auto next = load_next(*settings, now);
+  const bool was_written_meanwhile = stamp_of_files(files_) != stamp;
   lock.lock();
   if (was_written_meanwhile) return false;
   tried_stamp_ = stamp;
@@ -126,9 +128,7 @@ std::optional<std::string> ReloadableTls::failure() const {
   return failure_;
 }
 
-std::vector<CertificateInUse> ReloadableTls::certificates() const {
-  return certificates_in_use(current()->stores);
-}
+std::vector<CertificateInUse> ReloadableTls::certificates() const { return current()->certificates; }
 
 std::string ReloadableTls::name() const {
   std::string prefix = current()->settings.name_of("");

@@ -93,7 +93,7 @@ void add_warnings(const ListenerToCheck& listener, const Context& context, Times
     found.warnings.push_back(fmt::format("{} lists {}, which is not safe and stays off",
                                          listener.settings.name_of("ssl.enabled.protocols"), version));
   }
-  for (const CertificateInUse& certificate : certificates_in_use(context.stores)) {
+  for (const CertificateInUse& certificate : context.certificates) {
     if (certificate.is_leaf && certificate.expires <= now) continue;  // check_time() has it
     if (auto warning = expiry_warning(certificate, now)) found.warnings.push_back(*std::move(warning));
   }

@@ -260,17 +260,21 @@ Result<Certificate> read_certificate(const std::string& path) {
   return std::move(store.certificates.front());
 }
 
-std::string stamp_of_files(const SecuritySettings& settings) {
+std::vector<std::string> files_of(const SecuritySettings& settings) {
+  std::vector<std::string> paths;
+  for (const std::string_view key : {kKeyFile, kTrustFile}) paths.push_back(settings.get(key));
+  for (const std::string_view key : kSecrets) paths.push_back(secret_file(settings, key));
+  std::erase(paths, "");
+  return paths;
+}
+
+std::string stamp_of_files(const std::vector<std::string>& paths) {
   std::string stamp;
-  const auto add = [&](const std::string& path) {
+  for (const std::string& path : paths) {
     struct stat file{};
-    if (!path.empty()) ::stat(path.c_str(), &file);
+    ::stat(path.c_str(), &file);
     stamp += fmt::format("{} {} {} {}.{};", file.st_dev, file.st_ino, file.st_size, file.st_ctim.tv_sec,
                          file.st_ctim.tv_nsec);
-  };
-  for (const std::string_view key : {kKeyFile, kTrustFile}) add(settings.get(key));
-  for (const std::string_view key : kSecrets) {
-    if (const std::string path = secret_file(settings, key); !path.empty()) add(path);
   }
   return stamp;
 }

@@ -24,7 +24,8 @@ Result<Stores> load_stores(const config::SecuritySettings& settings);
 Result<Key> read_key(const std::string& path);
 Result<Certificate> read_certificate(const std::string& path);
 
+std::vector<std::string> files_of(const config::SecuritySettings& settings);
 // Returns a text that changes whenever one of the files is written or replaced, also through a symbolic link.
-std::string stamp_of_files(const config::SecuritySettings& settings);
+std::string stamp_of_files(const std::vector<std::string>& paths);
 
 }  // namespace tributary::transport

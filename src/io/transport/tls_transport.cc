@@ -124,9 +124,7 @@ class TlsTransport final : public Transport {
 
  private:
   bool is_server() const { return context_->side == Side::kServer; }
-  bool has_records() const {
-    return established_ && !end_ && (!pipe_.input().empty() || SSL_pending(ssl_.get()) > 0);
-  }
+  bool has_records() const { return established_ && !end_ && (!pipe_.input().empty() || has_decrypted_); }
   tl::unexpected<Error> not_established() const {
     return tl::unexpected(end_.value_or(Error{Errc::kInvalidArgument, "the TLS handshake is not complete"}));
   }
@@ -253,6 +251,7 @@ class TlsTransport final : public Transport {
       uint8_t byte = 0;
       pipe_.was_starved();
       if (SSL_peek(ssl_.get(), &byte, 1) <= 0 && !pipe_.was_starved()) end_ = failure();
+      has_decrypted_ = SSL_pending(ssl_.get()) > 0;
       pipe_.keep_input();
     }
     return end_ && end_->code == Errc::kInvalidArgument ? *end_ : std::move(error);
@@ -269,6 +268,7 @@ class TlsTransport final : public Transport {
       } else if (!pipe_.was_starved()) {
         end_ = failure();
       }
+      has_decrypted_ = size == piece.size() && SSL_pending(ssl_.get()) > 0;
     }
   }
 
@@ -308,6 +308,7 @@ class TlsTransport final : public Transport {
   bool has_heard_ = false;    // OpenSSL has got bytes of the peer
   bool established_ = false;
   bool has_received_ = false;
+  bool has_decrypted_ = false;  // OpenSSL has the rest of a record
   std::optional<std::string> client_name_;
   size_t encrypted_ = 0;  // bytes at the start of the next send() that are in the pipe already
   size_t records_ = 0;
