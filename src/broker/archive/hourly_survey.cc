@@ -88,11 +88,20 @@ bool is_being_restored(Shard& shard, const control::TopicImage& topic) {
          (source->own_id.is_zero() || source->own_id == topic.id);
 }
 
-HourlySurvey::HourlySurvey(ArchiveService& service)
-    : service_(service), channel_(service.node.brokers().channel("hourly-files")) {}
-
 void HourlySurvey::stop() {
-  net::post(node_.control, [channel = channel_] { channel->close(); });
+  net::post(node_.control, [channels = channels_] {
+    channels->is_closed = true;
+    for (const auto& [id, channel] : std::exchange(channels->by_broker, {})) channel->close();
+  });
+}
+
+std::shared_ptr<net::PeerChannel> HourlySurvey::channel_to(const control::Image& image, NodeId id) {
+  std::erase_if(channels_->by_broker, [&](const auto& one) { return !image.find_broker(one.first); });
+  std::shared_ptr<net::PeerChannel>& known = channels_->by_broker[id];
+  if (!known) known = node_.brokers().channel("hourly-files");
+  if (!channels_->is_closed) return known;
+  known->close();
+  return std::move(known);
 }
 
 std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& image,
@@ -134,17 +143,19 @@ Result<TopicLags> HourlySurvey::ask_broker(const control::Image& image, NodeId i
   request.resources.push_back(
       {static_cast<int8_t>(control::ResourceType::kBroker), name, {{reports::kArchiveStatus}}, {}});
   std::promise<Result<TopicLags>> answered;
-  const auto take = [&](const wire::DescribeConfigsResponse* response) {
+  const auto take = [&](const net::PeerChannel& channel, const wire::DescribeConfigsResponse* response) {
     if (response == nullptr)
-      return answered.set_value(fail(Errc::kIo, "it does not answer: " + channel_->fault()));
+      return answered.set_value(fail(Errc::kIo, "it does not answer: " + channel.fault()));
     TopicLags report;
     for (const auto& result : response->results)
       for (const auto& entry : result.configs) add_reported_topics(entry.value.value_or(""), report);
     answered.set_value(std::move(report));
   };
   net::post(node_.control, [&] {
-    channel_->call<wire::DescribeConfigsResponse>({"", address->host, address->port}, request,
-                                                  kHourlyTimeoutMs, take);
+    const auto channel = channel_to(image, id);
+    channel->call<wire::DescribeConfigsResponse>({"", address->host, address->port}, request,
+                                                 kHourlyTimeoutMs,
+                                                 std::bind_front(take, std::cref(*channel)));
   });
   return answered.get_future().get();
 }

@@ -25,7 +25,7 @@ bool is_being_restored(Shard& shard, const control::TopicImage& topic);
 
 class HourlySurvey {
  public:
-  explicit HourlySurvey(ArchiveService& service);
+  explicit HourlySurvey(ArchiveService& service) : service_(service) {}
   // Ends a survey that waits. Any thread, while the control thread still runs.
   void stop();
 
@@ -35,10 +35,16 @@ class HourlySurvey {
 
  private:
   Result<TopicLags> ask_broker(const control::Image& image, NodeId id);
+  std::shared_ptr<net::PeerChannel> channel_to(const control::Image& image, NodeId id);
 
   ArchiveService& service_;
   Node& node_ = service_.node;
-  const std::shared_ptr<net::PeerChannel> channel_;  // used on the control thread
+  // Used on the control thread. A single channel would connect and log in again for each broker.
+  struct Channels {
+    std::map<NodeId, std::shared_ptr<net::PeerChannel>> by_broker;
+    bool is_closed = false;
+  };
+  const std::shared_ptr<Channels> channels_ = std::make_shared<Channels>();
 };
 
 }  // namespace tributary::broker
