@@ -240,7 +240,7 @@ void show_storage(MetricSink& sink, const Services& services) {
                "Bytes that remained after filtering for links of other clusters.", {},
                static_cast<double>(filters.kept_bytes.value()));
   sink.counter("tributary_fetch_filter_seconds_total",
-               "Time that disk threads spent on filtering for links of other clusters.", {},
+               "Time that this broker spent on filtering for links of other clusters.", {},
                static_cast<double>(filters.busy_ns.value()) * 1e-9);
   Histogram stall;
   for (const auto& shard : services.node.shards) shard->probe().log.append_stall_us.merge_into(stall);

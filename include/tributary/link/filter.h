@@ -96,6 +96,9 @@ class Filter {
   // Returns whether the filter may have kept an earlier record with the tombstone's key. Its value is
   // unknown, and so are its offset and the headers that the tombstone lacks. Only `value exists` is false.
   bool may_concern(const FilteredRecord& tombstone, Scratch& scratch) const;
+  // Returns whether it has only a few conditions and no regular expression. Then it needs little more time
+  // than it takes to parse the records.
+  bool is_simple() const;
 
  private:
   explicit Filter(std::unique_ptr<const FilterProgram> program);

@@ -14,8 +14,10 @@ class FetchFilter {
  public:
   // Fails with kInvalidArgument and says what is wrong.
   static Result<std::shared_ptr<const FetchFilter>> compile(std::string_view text);
-  FetchFilter(std::string_view text, link::Filter filter) : text_(text), filter_(std::move(filter)) {}
+  FetchFilter(std::string_view text, link::Filter filter)
+      : text_(text), filter_(std::move(filter)), is_simple_(filter_.is_simple()) {}
   const std::string& text() const { return text_; }
+  bool is_simple() const { return is_simple_; }
 
   struct Outcome {
     std::vector<uint8_t> batches;
@@ -27,6 +29,7 @@ class FetchFilter {
  private:
   const std::string text_;
   const link::Filter filter_;
+  const bool is_simple_;
 };
 
 }  // namespace tributary::broker

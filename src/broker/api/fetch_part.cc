@@ -19,11 +19,20 @@ using wire::ErrorCode;
 namespace {
 constexpr size_t kSlabSize = 64 * 1024;
 constexpr int64_t kStillCachedNs = 1'000'000;
+constexpr size_t kMostFilteredOnShard = 64 * 1024;  // bytes in one read
 
 // Consumers stop if they get CORRUPT_MESSAGE. A file that was deleted or cannot be opened does not mean that
 // the records are corrupt, so they get an error after which they retry.
 ErrorCode code_of(const Error& error) {
   return error.code == Errc::kCorruption ? ErrorCode::kCorruptMessage : ErrorCode::kKafkaStorageError;
+}
+
+bool has_compressed_batch(ByteView batches) {
+  while (const auto batch = wire::BatchView::parse(batches)) {
+    if (wire::Codec(batch->codec_id()) != wire::Codec::kNone) return true;
+    batches = batches.subspan(batch->size());
+  }
+  return false;
 }
 
 // A watch without a session only grows, so its partitions need no allocations of their own.
@@ -134,7 +143,7 @@ void FetchPart::read_here(Shard& here) {
   buffers_ = nullptr;
   items_.clear();
   items_.reserve(watch_->awake().size());
-  bytes_read_ = bytes_there_ = 0;
+  bytes_read_ = bytes_there_ = filtered_here_ = 0;
   answer_now_ = false;
   gain_told_ = false;
   gained_ = 0;
@@ -357,7 +366,18 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   // If the size is unknown, counts the full limit: the records are only read after this loop.
   bytes_left_ -= std::min(bytes_left_, size.value_or(item.limit));
   nothing_yet_ = false;
-  if (!size || !filter_) here.probe().cold_reads.add_unshared();
+  if (!size || !filter_) return here.probe().cold_reads.add_unshared();
+  if (filter_->is_simple() && filtered_here_ + *size <= kMostFilteredOnShard)
+    filter_here(here, partition, item, *size);
+}
+
+// To filter a few records takes less time than to wake the read pool and be woken by it. After any failure,
+// the pool tries again and reports it.
+void FetchPart::filter_here(Shard& here, replica::Partition& partition, FetchItem& item, size_t size) {
+  filtered_here_ += size;
+  if (!take_filtered(here, item, size, ReadMode::kCached)) return;
+  item.later.reset();
+  note_sent(here, partition, item.answer.records->size());
 }
 
 // Returns false unless the log has all that is to be sent in memory.
@@ -446,15 +466,17 @@ void FetchPart::read_blocking(Shard& here, FetchItem& item) {
     return;
   }
   if (*size == 0) return;
-  const auto taken = filter_ ? take_filtered(here, item, *size)
+  const auto taken = filter_ ? take_filtered(here, item, *size, ReadMode::kBlocking)
                              : take_records(item, *item.later, *size, ReadMode::kBlocking);
   if (!taken) item.answer.error_code = code_of(taken.error());
 }
 
-Result<size_t> FetchPart::take_filtered(Shard& here, FetchItem& item, size_t size) {
+Result<size_t> FetchPart::take_filtered(Shard& here, FetchItem& item, size_t size, ReadMode mode) {
   const net::BufferPtr buffer = net::make_buffer(size);
-  TRIBUTARY_ASSIGN(auto outcome, item.later->execute(buffer->bytes(), ReadMode::kBlocking));
+  TRIBUTARY_ASSIGN(auto outcome, item.later->execute(buffer->bytes(), mode));
   if (outcome.bytes == 0) return 0;
+  if (mode == ReadMode::kCached && has_compressed_batch(buffer->bytes().first(outcome.bytes)))
+    return fail(Errc::kWouldBlock, "compressed records may be many");
   const int64_t begun_ns = here.now_ns();
   const auto left = filter_->apply(buffer->bytes().first(outcome.bytes), item.of->key->partition,
                                    item.inflated_limit, {here.node().schemas.known, item.filtered_topic},

@@ -149,7 +149,8 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   Result<size_t> take_records(FetchItem& item, storage::ReadPlan& plan, size_t size, storage::ReadMode mode);
   void read_later(Shard& here);
   void read_blocking(Shard& here, FetchItem& item);
-  Result<size_t> take_filtered(Shard& here, FetchItem& item, size_t size);
+  void filter_here(Shard& here, replica::Partition& partition, FetchItem& item, size_t size);
+  Result<size_t> take_filtered(Shard& here, FetchItem& item, size_t size, storage::ReadMode mode);
   void check_still_leads(const PartitionLocation& place, FetchItem& item) const;
   void finish(Shard& here);
   void note_sent(Shard& here, replica::Partition& partition, size_t bytes) const;
@@ -182,7 +183,8 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   size_t wanted_bytes_ = 0;
   std::shared_ptr<FetchBuffers> buffers_;
   size_t bytes_left_ = 0;
-  size_t memory_left_ = 0;  // for records that are copied
+  size_t memory_left_ = 0;    // for records that are copied
+  size_t filtered_here_ = 0;  // bytes, in this read
   size_t bytes_read_ = 0;
   size_t bytes_there_ = 0;
   bool nothing_yet_ = true;  // the first batch is returned whole, whatever its size

@@ -297,6 +297,19 @@ Result<Filter> Filter::compile(std::string_view text) {
   return Filter(std::make_unique<const FilterProgram>(std::move(program)));
 }
 
+bool Filter::is_simple() const {
+  constexpr size_t kMostSteps = 32;
+  std::vector<const Condition*> open{&program_->root};
+  for (size_t steps = 0; !open.empty();) {
+    const Condition& condition = *open.back();
+    open.pop_back();
+    steps += 1 + condition.others.size();
+    if (condition.regex || steps > kMostSteps) return false;
+    for (const Condition& part : condition.parts) open.push_back(&part);
+  }
+  return true;
+}
+
 Verdict Filter::evaluate(const FilteredRecord& record, Scratch& scratch) const {
   FilterReader& reader = scratch.impl_->reader;
   reader.begin(record);

@@ -54,6 +54,15 @@ std::string filter_error(std::string_view expression) {
   return filter ? "" : filter.error().message;
 }
 
+TEST_F(FilterTest, IsSimple_OnlyWithFewConditionsAndNoRegularExpression) {
+  const auto is_simple = [](const std::string& text) { return Filter::compile(text)->is_simple(); };
+  EXPECT_TRUE(is_simple(R"(json("/event") in ("win", "click") and not key exists)"));
+  EXPECT_FALSE(is_simple(R"(key exists and not value =~ "a")"));
+  EXPECT_FALSE(is_simple(R"(contains("a"))"));
+  EXPECT_FALSE(is_simple(fmt::format("offset in ({})", fmt::join(std::vector(100, 1), ", "))));
+  EXPECT_FALSE(is_simple(fmt::format("{}", fmt::join(std::vector(100, "key exists"), " or "))));
+}
+
 TEST_F(FilterTest, Contains_LooksAtKeyValueAndHeadersInAnyCase) {
   const Given given{.key = "Order-4711", .value = "\xff\xfe MÜNCHEN (a.b)", .headers = {{"trace", "abc"}}};
   for (const char* text : {"order-47", "münchen", "(a.b)", "TRACE", "bc"})

@@ -60,6 +60,23 @@ TEST_P(FetchFilterTest, Answer_IsAsIfTheLogHadBeenCompacted) {
       << "who sends no filter gets all";
 }
 
+// The shard filters only a few uncompressed records, and only with a simple filter.
+TEST_P(FetchFilterTest, ShardAndReadPool_GiveTheSameAnswer) {
+  Offset offset = 0;
+  for (const BatchSpec& spec :
+       {BatchSpec{}, BatchSpec{.value_size = 100'000}, BatchSpec{.codec = wire::Codec::kLz4}}) {
+    BatchSpec two = spec;
+    two.records = 2;
+    two.timestamp = kNew - 1;
+    write(two);
+    for (const std::string& filter :
+         {std::string(kOnlyNew), fmt::format(R"({} or key =~ "^none$")", kOnlyNew)})
+      EXPECT_THAT(shown(consumer_.call<wire::FetchResponse>(filtered({.offset = offset}, filter), 17)),
+                  ElementsAre(fmt::format("{}-{}:1", offset, offset + 1)));
+    offset += 2;
+  }
+}
+
 TEST_P(FetchFilterTest, LongPoll_WhatIsDroppedDoesNotEndIt_AndIsLookedAtOnce) {
   const auto fetch = consumer_.send(filtered({.max_wait_ms = kEndlessWaitMs}), 17);
   size_t bytes = 0;
