@@ -4,11 +4,12 @@ import dataclasses
 import json
 import os
 import pathlib
+import re
 import shutil
 import ssl
 import subprocess
 import urllib.request
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 import yaml
@@ -31,10 +32,21 @@ class Broker:
     process: Daemon | None = None
 
 
-class Site:
-    """Each broker has an address on loopback, or with `separate` a network namespace. With `regions`, only so many of them run."""
+@dataclasses.dataclass
+class Ports:
+    clients: int = 9092
+    internal: int = 9192
+    controller: int = 9093
+    admin: int = 9644
+    registry: int = 8081
 
-    def __init__(self, directory: pathlib.Path, separate: bool = False, regions: int | None = None) -> None:
+
+class Site:
+    """Each broker has an address on loopback, or with `separate` a network namespace. With `regions`, only so many of them run. With
+    `first_port`, the brokers use five ports from there instead of the usual ones; then scrape() does not work."""
+
+    def __init__(self, directory: pathlib.Path, separate: bool = False, regions: int | None = None, first_port: int | None = None) -> None:
+        self.ports = Ports() if first_port is None else Ports(*range(first_port, first_port + 5))
         self.directory, self.file, self.secrets = directory, directory / "platform.yaml", directory / "secrets"
         self.description = yaml.safe_load((ROOT / "config/platform.yaml").read_text())
         self.regions = [name for name in self.description["clusters"] if name != CENTRE][:regions]
@@ -45,6 +57,8 @@ class Site:
                 number = len(self.brokers) + 1
                 self.brokers.append(Broker(name, number, zone, address(number) if separate else f"127.0.34.{number}"))
             cluster["hosts"] = [broker.host for broker in self.brokers_of(name)]
+            if first_port is not None:
+                cluster["bootstrap"] = self.addresses(name, self.ports.clients)
         self.network = Network([broker.number for broker in self.brokers]) if separate else None
         host = address(HUB) if separate else "127.0.0.1"
         self.bucket = Bucket(Cluster(directory), host=host)
@@ -61,6 +75,13 @@ class Site:
     def brokers_of(self, cluster: str) -> list[Broker]:
         return [broker for broker in self.brokers if broker.cluster == cluster]
 
+    def addresses(self, cluster: str, port: int) -> list[str]:
+        return [f"{broker.host}:{port}" for broker in self.brokers_of(cluster)]
+
+    def add_registries(self) -> None:
+        for number, cluster in enumerate(self.description["clusters"].values()):
+            cluster["schema_ids"] = number
+
     def secret(self, cluster: str, name: str) -> pathlib.Path:
         return self.secrets / "stream" / cluster / name
 
@@ -75,11 +96,11 @@ class Site:
         return done.stdout
 
     def login(self, cluster: str, user: str = "admin") -> list[str]:
-        return ["-X", f"{self.brokers_of(cluster)[0].host}:9092", "--user", user,
+        return ["-X", self.addresses(cluster, self.ports.clients)[0], "--user", user,
                 "--password-file", str(self.secret(cluster, f"{user}-password")), "--tls-ca", str(self.secret(cluster, "truststore"))]
 
     def console(self, cluster: str) -> str:
-        return f"https://{self.brokers_of(cluster)[0].host}:9644/"
+        return f"https://{self.addresses(cluster, self.ports.admin)[0]}/"
 
     def ask(self, cluster: str, *words: str) -> Any:
         done = subprocess.run([BIN / "tributary", *self.login(cluster), *words, "--output", "json"], capture_output=True, text=True)
@@ -88,7 +109,7 @@ class Site:
 
     def client(self, cluster: str, user: str) -> dict[str, str]:
         """The settings of librdkafka."""
-        return {"bootstrap.servers": ",".join(f"{broker.host}:9092" for broker in self.brokers_of(cluster)),
+        return {"bootstrap.servers": ",".join(self.addresses(cluster, self.ports.clients)),
                 "security.protocol": "SASL_SSL", "ssl.ca.location": str(self.secret(cluster, "truststore")),
                 "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": user,
                 "sasl.password": self.secret(cluster, f"{user}-password").read_text()}
@@ -98,7 +119,7 @@ class Site:
         self.platform("secrets")
         self.platform("render", "--dir", self.directory)
 
-    def deploy(self, shards: int) -> None:
+    def deploy(self, shards: int | None) -> None:
         self.render()
         for broker in self.brokers:
             self.start(broker, shards)
@@ -111,13 +132,16 @@ class Site:
             variables[f"{user}_password".upper().replace("-", "_")] = file.read_text()
         return variables | {"NODE_PASSWORD": variables.get("NODE2_PASSWORD") or variables["NODE_PASSWORD"]}
 
-    def start(self, broker: Broker, shards: int) -> None:
+    def start(self, broker: Broker, shards: int | None) -> None:
         """The brokers share a machine, so each is told its address, its folder and its share of the CPUs."""
-        name, host = f"{broker.cluster}-{broker.number}", broker.host
-        settings = {"listeners": f"CLIENTS://{host}:9092,INTERNAL://{host}:9192,CONTROLLER://{host}:9093",
-                    "admin.listen": f"{host}:9644", "log.dirs": self.directory / "data" / name, "network.threads": shards}
+        name, host, ports = f"{broker.cluster}-{broker.number}", broker.host, self.ports
+        settings = {"listeners": f"CLIENTS://{host}:{ports.clients},INTERNAL://{host}:{ports.internal},"
+                                 f"CONTROLLER://{host}:{ports.controller}",
+                    "admin.listen": f"{host}:{ports.admin}", "log.dirs": self.directory / "data" / name, "network.threads": shards}
+        if ports != Ports():
+            settings["controller.quorum.bootstrap.servers"] = ",".join(self.addresses(broker.cluster, ports.controller))
         if "schema_ids" in self.description["clusters"][broker.cluster]:
-            settings["schema.registry.listen"] = f"{host}:8081"
+            settings["schema.registry.listen"] = f"{host}:{ports.registry}"
         files = ["--config", f"config/regions/{broker.cluster}.yaml", "--config", f"config/closed/{broker.cluster}-closed.yaml"]
         wrapper = [*(self.network.command(broker.number) if self.network else []), *DIES_WITH_US]
         broker.process = Daemon([*files, *options_for(settings)], self.directory / f"{name}.log", self.environment(broker), wrapper,
@@ -133,6 +157,11 @@ class Site:
         for process in (broker.process for broker in brokers if broker.process):
             process.kill()
             process.wait()
+
+    def stop(self) -> None:
+        """One at a time, as an operator would."""
+        for process in (broker.process for broker in self.brokers if broker.process):
+            process.stop()
 
     def destroy(self, cluster: str) -> None:
         """Kills its brokers, and deletes their data."""
@@ -162,6 +191,15 @@ class Site:
 
     def pids(self, *clusters: str) -> list[int]:
         return [broker.process.pid for broker in self.brokers if broker.process and broker.cluster in clusters]
+
+
+def sum_of(pages: Iterable[str], series: str) -> float:
+    """`series` is a regular expression for the name and the labels of a metric."""
+    return sum(float(value) for page in pages for value in re.findall(rf"^{series} (\S+)", page, re.MULTILINE))
+
+
+def requests_in(pages: Iterable[str], api: str) -> float:
+    return sum_of(pages, f'kafka_network_requestmetrics_requests_total{{.*"{api}".*}}')
 
 
 def cpu_seconds(pids: list[int]) -> float:

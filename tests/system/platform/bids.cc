@@ -1,9 +1,10 @@
 // Sends advertising bids to the regions at a fixed rate. It reads each of them back there, and the winning
 // ones in the centre. It prints its counts as a line of JSON each second, until it is killed.
 //
-// Standard input has the plan: {"rate", "seconds", "age_ms", "centre": CLIENT, "regions": [{"producer":
-// CLIENT, "consumer": CLIENT, "schemas": [ID, ID]}]}. A CLIENT is an object with settings of librdkafka. The
-// bids are Avro, and the ids are those of bid-1.avsc and bid-2.avsc in that region.
+// Standard input has the plan: {"rate", "seconds", "warm_up", "age_ms", "partitions", "centre": CLIENT,
+// "regions": [{"producer": CLIENT, "consumer": CLIENT, "batch", "schemas": [ID, ID]}]}. A CLIENT is an object
+// with settings of librdkafka. The bids are Avro, and the ids are those of bid-1.avsc and bid-2.avsc in that
+// region.
 #include <fmt/format.h>
 #include <librdkafka/rdkafkacpp.h>
 
@@ -13,6 +14,7 @@
 #include "tributary/base/assert.h"
 #include "tributary/base/clock.h"
 #include "tributary/base/json.h"
+#include "tributary/base/random.h"
 #include "tributary/formats/avro_encoding.h"
 
 namespace {
@@ -41,10 +43,11 @@ struct Delays {
   uint64_t count = 0;
   int64_t recent_most = 0;
 
-  void add(int64_t ms) {
+  void add(int64_t ms, bool is_warm) {
+    recent_most = std::max(recent_most, ms);
+    if (!is_warm) return;
     ++by_ms[static_cast<size_t>(std::clamp<int64_t>(ms, 0, kLongestDelayMs))];
     ++count;
-    recent_most = std::max(recent_most, ms);
   }
   size_t percentile(uint64_t percent) const {
     size_t ms = 0;
@@ -57,6 +60,7 @@ struct Region : RdKafka::DeliveryReportCb {
   std::unique_ptr<RdKafka::Producer> producer;
   std::unique_ptr<RdKafka::KafkaConsumer> consumer;
   std::array<int32_t, 2> schemas{};
+  uint64_t batch = 1;  // each partition in turn gets so many bids
   uint64_t sent = 0, acknowledged = 0, failed = 0;
   Tally read, wins;
   Delays delays;
@@ -96,6 +100,14 @@ std::unique_ptr<RdKafka::KafkaConsumer> make_consumer(const json& settings) {
   return consumer;
 }
 
+// So many that a codec seldom finds the same ones twice.
+std::string random_digits() {
+  Random random(1);
+  std::string digits;
+  while (digits.size() < (16 << 20)) fmt::format_to(std::back_inserter(digits), "{:016x}", random.next());
+  return digits;
+}
+
 // The same arguments give the same bytes, so a reader can compare them all. The versions of the schema take
 // turns, as in an upgrade of the bidders.
 std::string bid_bytes(size_t region, uint64_t number, const std::array<int32_t, 2>& schemas) {
@@ -103,6 +115,7 @@ std::string bid_bytes(size_t region, uint64_t number, const std::array<int32_t, 
   const auto next = [&] { return (mix = mix * 6364136223846793005ULL + 1442695040888963407ULL) >> 16; };
   const size_t version = number / kOneWinIn % 2;
   std::vector<uint8_t> bid(kIdBytes);
+  bid.reserve(kBidBytes);
   store_be(&bid[1], schemas[version]);
   const auto put_number = [&](uint64_t value) { formats::put_long(bid, static_cast<int64_t>(value)); };
   const auto put_text = [&](std::string_view text) { formats::put_bytes(bid, as_bytes(text)); };
@@ -118,9 +131,9 @@ std::string bid_bytes(size_t region, uint64_t number, const std::array<int32_t, 
   put_text(fmt::format("news-{}.example", next() % 20000));
   put_number(300);
   put_number(250);
-  std::string token;
-  while (token.size() < kBidBytes) fmt::format_to(std::back_inserter(token), "{:012x}", next());
-  put_text(token.substr(0, kBidBytes - bid.size() - 2));  // its length takes two bytes
+  static const std::string kTokens = random_digits();
+  const size_t length = kBidBytes - bid.size() - 2;  // the length itself takes two bytes
+  put_text(std::string_view(kTokens).substr(next() % (kTokens.size() - length), length));
   return std::string(as_text(bid));
 }
 
@@ -129,6 +142,8 @@ class Auction {
   explicit Auction(const json& plan)
       : rate_(plan.at("rate")),
         total_(rate_ * plan.at("seconds").get<uint64_t>()),
+        warm_up_(rate_ * plan.at("warm_up").get<uint64_t>()),
+        partitions_(plan.at("partitions")),
         age_ms_(plan.at("age_ms")),
         regions_(plan.at("regions").size()),
         centre_(make_consumer(plan.at("centre"))) {
@@ -136,6 +151,7 @@ class Auction {
       regions_[i].producer = make_client<RdKafka::Producer>(plan["regions"][i].at("producer"), &regions_[i]);
       regions_[i].consumer = make_consumer(plan["regions"][i].at("consumer"));
       plan["regions"][i].at("schemas").get_to(regions_[i].schemas);
+      plan["regions"][i].at("batch").get_to(regions_[i].batch);
     }
   }
 
@@ -171,9 +187,9 @@ class Auction {
     const size_t index = sent_ % regions_.size();
     Region& region = regions_[index];
     std::string bid = bid_bytes(index, region.sent, region.schemas);
-    const auto code =
-        region.producer->produce("bids", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                                 bid.data(), bid.size(), nullptr, 0, due_ms(sent_) - age_ms_, nullptr);
+    const auto partition = static_cast<int32_t>(region.sent / region.batch % partitions_);
+    const auto code = region.producer->produce("bids", partition, RdKafka::Producer::RK_MSG_COPY, bid.data(),
+                                               bid.size(), nullptr, 0, due_ms(sent_) - age_ms_, nullptr);
     if (code == RdKafka::ERR__QUEUE_FULL) return false;
     if (code != RdKafka::ERR_NO_ERROR) ++region.failed;
     ++region.sent;
@@ -207,7 +223,8 @@ class Auction {
       return true;
     }
     region.wins.add(number);
-    region.delays.add(clock_.wall_ms() - due_ms(number * regions_.size() + index));
+    const uint64_t among_all = number * regions_.size() + index;
+    region.delays.add(clock_.wall_ms() - due_ms(among_all), among_all >= warm_up_);
     return &consumer == centre_.get() && number % kOneWinIn == 0;
   }
 
@@ -219,7 +236,8 @@ class Auction {
   }
 
   SystemClock clock_;
-  const uint64_t rate_, total_;
+  const uint64_t rate_, total_, warm_up_;
+  const uint64_t partitions_;
   const int64_t age_ms_;  // of the records' timestamps
   std::vector<Region> regions_;
   std::unique_ptr<RdKafka::KafkaConsumer> centre_;
