@@ -1,12 +1,13 @@
 """The work that a broker does most, with one, three and eight shards, beside Apache Kafka and the floors. Each turn takes seconds."""
+import subprocess
 from collections.abc import Callable
 from typing import Any
 
-from compare import subjects
+from compare import machine, subjects
 from compare.broker import Broker
 from compare.group_rows import OFFSETS_TOPIC
 from compare.quorum_rows import Quorum
-from compare.rows import GB, KIB, MILLION, Figure, Row, amount, per_gb, per_million
+from compare.rows import GB, KIB, MILLION, THREE_AND_KAFKA, Figure, Row, amount, per_gb, per_million
 from compare.warm_kafka import free_space
 
 SUBJECTS = ("tributary-1", "tributary-3", "tributary-8", subjects.KAFKA, *subjects.FLOORS)
@@ -71,6 +72,31 @@ def catch_up(broker: Broker) -> dict:
     return per_gb(result, "fetched") | switches(result, "fetched") | {"s_per_gb": result["seconds"] / (result["fetched"]["bytes"] / 1e9)}
 
 
+def cached_share(broker: Broker, topic: str) -> float:
+    files = list(broker.directory.glob(f"*/{topic}-*/*.log"))
+    cached = subprocess.check_output(["fincore", "--bytes", "--noheadings", "--output", "RES", *files], text=True)
+    return sum(map(int, cached.split())) / sum(file.stat().st_size for file in files)
+
+
+def catch_up_once(is_cached: bool) -> Callable:
+    """One pass over 4 GB. Some machines soon reclaim clean pages, so the row reports how much was cached."""
+    def measure(broker: Broker) -> dict:
+        load = {"topic": "older", "partitions": 16}
+        if not any(broker.directory.glob("*/older-0")):
+            broker.loadgen("produce", create=1, requests=amount(broker, 32_000, 32_000), **LARGE | load)
+        if is_cached:
+            broker.loadgen("consume", **load)
+        else:
+            machine.flush_disks()
+            machine.forget_pages(broker.directory, "older")
+        cached = cached_share(broker, "older")
+        result = broker.measured("consume", **load)
+        gigabytes = result["fetched"]["bytes"] / 1e9
+        return per_gb(result, "fetched") | {"with_consumer": (result["cpu_seconds"] + result["client_cpu_seconds"]) / gigabytes,
+                                            "s_per_gb": result["seconds"] / gigabytes, "cached": cached}
+    return measure
+
+
 def hot(name: str, title: str, measure: Callable, cost: str, *more: Figure, kind: type = Broker) -> Row:
     figures = [Figure(cost, "CPU-s/M" if cost == MILLION else "CPU-s/GB", 1.0, shards=1.2, floor=1.2), *more,
                Figure("switches", "context switches a request")]
@@ -93,4 +119,9 @@ HOT_ROWS = [
     hot("replicated-small", "three brokers, acks=all, 1.2 KB requests", requests("produce", "small", acks=-1, **SMALL), MILLION,
         PER_SECOND, kind=Quorum),
     hot("replicated-large", "three brokers, acks=all, 128 KiB batches", large_batches(4000, acks=-1), GB, kind=Quorum),
+    *(Row(name, f"a consumer reads 4 GB of 16 partitions from {place}", catch_up_once(is_cached),
+          [Figure(GB, "CPU-s/GB", 1.0 if is_cached else None), Figure("with_consumer", "CPU-s/GB with the consumer", 1.0),
+           Figure("s_per_gb", "s/GB", 1.0), Figure("cached", "share in the page cache")],
+          pin=False, subjects=THREE_AND_KAFKA, group="reads", short=True)
+      for name, place, is_cached in [("read-cached", "the page cache", True), ("read-cold", "the disk", False)]),
 ]

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from compare.rows import Figure
 
 MAX_STEAL = 0.02
+COMPILING = 0.05  # a warm JVM gives its compilers less than this share of its CPU time
 ENOUGH = 5
 Pair = dict[str, dict]  # the entries by subject
 
@@ -17,10 +18,15 @@ def append(path: pathlib.Path, entry: dict) -> None:
         file.write(json.dumps(entry) + "\n")
 
 
+def has_settled(entry: dict) -> bool:
+    return entry.get("compiling", 0) < COMPILING
+
+
 def load(path: pathlib.Path, quick: bool) -> list[dict]:
+    """Leaves out the turns in which a JVM was still compiling, because it would do better later."""
     if not path.exists():
         return []
-    return [e for e in map(json.loads, path.read_text().splitlines()) if e["quick"] == quick]
+    return [e for e in map(json.loads, path.read_text().splitlines()) if e["quick"] == quick and (quick or has_settled(e))]
 
 
 def is_quiet(pair: Pair) -> bool:

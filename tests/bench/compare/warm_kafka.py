@@ -7,7 +7,7 @@ import struct
 import time
 from collections.abc import Iterator
 
-from compare import subjects
+from compare import results, subjects
 from compare.broker import Broker
 from compare.rows import Row
 
@@ -16,8 +16,17 @@ HOUR = 3_600_000
 PATIENT = dict.fromkeys(["broker.session.timeout.ms", "controller.quorum.fetch.timeout.ms", "replica.lag.time.max.ms",
                          "replica.socket.timeout.ms", "request.timeout.ms", "connections.max.idle.ms"], HOUR)
 DELETES_SOON = {"log.segment.delete.delay.ms": 200, "log.initial.task.delay.ms": 200}
-COMPILING = 0.05  # a warm JVM gives its compilers less than this share of its CPU time
+SETTLED_ROUNDS = 3  # in a row; the compilers work in bursts
 DELETE_TOPICS = 20
+
+
+@contextlib.contextmanager
+def compiling(broker: Broker) -> Iterator[dict]:
+    """Afterwards the dictionary has the share of the CPU time that the JVM's compilers took."""
+    found: dict = {}
+    cpu, compilers = broker.cpu_seconds(), broker.compiler_seconds()
+    yield found
+    found["compiling"] = (broker.compiler_seconds() - compilers) / (broker.cpu_seconds() - cpu)
 
 
 class WarmKafka:
@@ -57,11 +66,13 @@ class WarmKafka:
         """Does the row's work until the compilers have little left to do, or the time is up."""
         begin = time.monotonic()
         most = 0 if broker.quick else self.options.warm_up * (2 if len(broker.ids) > 1 else 1) / (2 if self.row else 1)
+        settled = 0
         while True:
-            cpu, compilers = broker.cpu_seconds(), broker.compiler_seconds()
-            (row.warm or row.measure)(broker)
-            share = (broker.compiler_seconds() - compilers) / (broker.cpu_seconds() - cpu)
-            if share < COMPILING or time.monotonic() - begin > most:
+            with compiling(broker) as jvm:
+                (row.warm or row.measure)(broker)
+            share = jvm["compiling"]
+            settled = settled + 1 if results.has_settled(jvm) else 0
+            if settled == SETTLED_ROUNDS or time.monotonic() - begin > most:
                 break
         print(f"{row.name}: Apache Kafka warmed up for {time.monotonic() - begin:.0f} s; compiling last took {share:.0%} of its CPU",
               flush=True)
