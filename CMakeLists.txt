@@ -16,6 +16,8 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "" FORCE)
 endif()
+option(TRIBUTARY_QUICK_BUILD "compile sooner: optimize only the busiest code fully, and do not harden the programs" OFF)
+set(TRIBUTARY_PROFILE "" CACHE STRING "generate | the file of a profile to optimize with | empty")
 set(TRIBUTARY_SANITIZE "" CACHE STRING "address,undefined | thread | empty")
 option(TRIBUTARY_COVERAGE "count the lines of broker and ops that daemon_sim reaches" OFF)
 # Another compiler or library may warn about more, and that must not stop a user's build.

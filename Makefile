@@ -11,6 +11,7 @@ PORT =
 ONE_BROKER = examples/one-broker $(if $(CONFIG),--config $(CONFIG)) $(if $(PORT),--port $(PORT)) $(if $(filter undefined,$(origin REGISTRY)),,--registry=$(REGISTRY))
 PREFIX ?= /usr/local
 IS_PLAIN = $(filter 0,$(OPTIMIZE))
+PACKAGED = $(CURDIR)/build/$(if $(IS_PLAIN),hardened,optimized)
 export ASAN_OPTIONS = detect_stack_use_after_return=1:strict_string_checks=1
 export UBSAN_OPTIONS = print_stacktrace=1
 export TSAN_OPTIONS = halt_on_error=1:exitcode=66:suppressions=$(CURDIR)/tests/tsan.supp
@@ -61,23 +62,26 @@ programs: tools    ## build the broker and the command-line tool, in build/relea
 broker: tools
 	@$(BUILD) tributaryd
 
-build: suite-tools    ## release build of everything, in build/release
+build: suite-tools    ## the programs, tests and benchmarks, in build/release
 	@$(BUILD) all
 
-install: programs    ## copy the programs, manual pages, completions and the unit file to PREFIX (/usr/local), below DESTDIR
-	@.ci/install package
-	@$(BUILD) installed
-	@cmake --install build/release --prefix $(PREFIX) --strip
+hardened: tools    ## both programs, optimized throughout and hardened, in build/hardened/bin
+	@$(BUILD) --preset release tributaryd tributary
 
-optimized: tools    ## both programs in build/optimized, the broker with profile-guided and link-time optimization
+install: hardened    ## copy those programs, manual pages, completions and the unit file to PREFIX (/usr/local), below DESTDIR
+	@.ci/install package
+	@$(BUILD) --preset release installed
+	@cmake --install build/hardened --prefix $(PREFIX) --strip
+
+optimized: tools    ## the same with profile-guided and link-time optimization, in build/optimized/bin
 	@.ci/install llvm
-	@$(BUILD) tributaryd tributary tributary_loadgen filter_cost
-	@JOBS=$(JOBS) packaging/optimize
+	@JOBS=$(JOBS) $(AS_OWNER) packaging/optimize
 
-package: $(if $(IS_PLAIN),programs,optimized)    ## make a Debian package, build/tributary_*.deb; OPTIMIZE=0 skips `make optimized`
+package: $(if $(IS_PLAIN),hardened,optimized)    ## make a Debian package, build/tributary_*.deb; with OPTIMIZE=0, without a profile
 	@.ci/install package
-	@$(BUILD) installed
-	@$(if $(IS_PLAIN),,DAEMON=$(CURDIR)/build/optimized/tributaryd) packaging/deb
+	@$(BUILD) --preset $(if $(IS_PLAIN),release,package) installed
+	@packaging/check-hardening $(PACKAGED)/bin/tributaryd $(PACKAGED)/bin/tributary
+	@BUILD=$(PACKAGED) packaging/deb
 
 image:    ## build docker/Dockerfile from the tracked files with buildah, compiling everything; needs root
 	@.ci/install suites machines
@@ -108,12 +112,13 @@ suite: $(if $(NAME),build,suite-tools)    ## the suite NAME, with OPTIONS for it
 	@set -f; tests/run $(NAME) -- $(OPTIONS)
 
 bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
-	@$(if $(filter security recover verify schemas grow,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
+	@$(if $(filter security recover verify schemas grow platform,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out security,$(ROWS)),,tests/bench/security $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out verify,$(ROWS)),,tests/bench/verify $(OPTIONS))
 	@$(if $(filter-out schemas,$(ROWS)),,tests/bench/schemas $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out recover,$(ROWS)),,tests/bench/recover $(OPTIONS))
 	@$(if $(filter-out grow,$(ROWS)),,tests/bench/grow $(OPTIONS))
+	@$(if $(filter-out platform,$(ROWS)),,tests/bench/platform $(if $(PAIRS),--pairs $(PAIRS)) $(OPTIONS))
 
 tools:
 	@.ci/install
@@ -129,7 +134,7 @@ java:
 
 asan tsan:
 	@.ci/install llvm
-	@$(BUILD) --kind $@ tested
+	@$(BUILD) --preset $@ tested
 	@JOBS=$(JOBS) .ci/unit build/$@
 
 # Former names. The suites in SUITES_name stand for a name that is no suite or marker.
@@ -175,6 +180,6 @@ wan: build
 	@tests/bench/wan
 	@tests/interop/kafka/links --seconds 300
 
-.PHONY: help run cluster demo programs broker build install package image clean check test lint format suite bench tools suite-tools bench-tools java
+.PHONY: help run cluster demo programs broker build hardened optimized install package image clean check test lint format suite bench tools suite-tools bench-tools java
 .PHONY: regions-demo secure-demo streams-demo queue-demo archive-demo platform-demo
 .PHONY: $(AFTER_BUILD) $(AFTER_PROGRAMS) asan tsan platform sim fuzz bad-days fault mixed wan

@@ -28,8 +28,10 @@ function(tributary_compile target)
   set(compiled ${units} PARENT_SCOPE)
 endfunction()
 
-# Little inlining. It takes three quarters of the time to compile, and suits code that seldom runs.
-set(TRIBUTARY_COLD $<$<CONFIG:RelWithDebInfo>:-O1> $<$<CXX_COMPILER_ID:Clang>:-mllvm=-inline-threshold=10>)
+# A quick build compiles cold code with little inlining, which takes three quarters of the time. In other builds nothing is cold.
+if(TRIBUTARY_QUICK_BUILD)
+  set(TRIBUTARY_COLD $<$<CONFIG:RelWithDebInfo>:-O1> $<$<CXX_COMPILER_ID:Clang>:-mllvm=-inline-threshold=10>)
+endif()
 function(tributary_cold target)
   target_compile_options(${target} PRIVATE ${TRIBUTARY_COLD})
 endfunction()
@@ -93,9 +95,12 @@ function(tributary_room path)
   endif()
 endfunction()
 
-# Of all copies of an inline function the linker keeps the first. So this puts the rooms that PROGRAM links in front of its own files,
-# the most optimized first. Call it after target_link_libraries().
+# Of all copies of an inline function the linker keeps the first. So a quick build puts the rooms that PROGRAM links in front of
+# its own files, the most optimized first. Call it after target_link_libraries().
 function(tributary_optimized_first program)
+  if(NOT TRIBUTARY_QUICK_BUILD)
+    return()
+  endif()
   set(open ${program})
   while(open)
     list(POP_BACK open library)

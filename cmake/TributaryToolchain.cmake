@@ -17,7 +17,7 @@ add_library(protobuf INTERFACE)
 target_link_libraries(protobuf INTERFACE -l:libprotobuf.a z)
 
 find_program(MOLD_PROGRAM mold)
-if(MOLD_PROGRAM)
+if(MOLD_PROGRAM AND TRIBUTARY_QUICK_BUILD) # version 1.10 crashes on some instrumented programs
   add_link_options(-fuse-ld=mold)
 endif()
 find_program(CCACHE_PROGRAM ccache)
@@ -40,10 +40,32 @@ set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wthread-safety -fpch-instantiate-templates "SHELL:-Xclang -fno-pch-timestamp")
-  # The hot paths need as many instructions without vectorized loops, and it takes a tenth of the time to compile to look for them.
-  add_compile_options(-fno-vectorize)
-  # Debug information has line numbers, but no inlined calls, which would take another tenth.
-  set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -gline-directives-only")
+  if(TRIBUTARY_QUICK_BUILD)
+    # It takes a tenth of the time to compile to look for loops that can be vectorized.
+    add_compile_options(-fno-vectorize)
+    # Debug information has line numbers, but no inlined calls, which would take another tenth.
+    set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -gline-directives-only")
+  endif()
+endif()
+if(NOT TRIBUTARY_QUICK_BUILD)
+  # What dpkg-buildflags gives on Debian 13 with hardening=+all.
+  add_compile_options(-fPIE -fstack-protector-strong -Wformat -Werror=format-security -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+  if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    add_compile_options(-fstack-clash-protection -fcf-protection)
+  elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+    add_compile_options(-fstack-clash-protection -mbranch-protection=standard)
+  endif()
+  add_link_options(-pie LINKER:-z,relro,-z,now,--build-id)
+endif()
+if(TRIBUTARY_PROFILE STREQUAL "generate")
+  add_compile_options(-fprofile-generate -g0)
+  add_link_options(-fprofile-generate)
+elseif(TRIBUTARY_PROFILE)
+  # Without -pgso=false, all code that the training has not reached would be optimized for size.
+  add_compile_options(-fprofile-use=${TRIBUTARY_PROFILE} -flto=thin "SHELL:-mllvm -pgso=false" -Wno-backend-plugin)
+  add_link_options(-flto=thin LINKER:-plugin-opt=-pgso=false)
+  # Moves the parts of functions that seldom run out of the way. A broker that often sleeps loses much time to cache misses.
+  add_link_options($<$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},x86_64>:-fsplit-machine-functions>)
 endif()
 if(TRIBUTARY_SANITIZE)
   add_compile_options(-fsanitize=${TRIBUTARY_SANITIZE} -fno-sanitize-recover=all)

@@ -245,11 +245,15 @@ GROUPS = {
     "new-debian-13": [Suite("debian-13", 3600, ".ci/first-start 13", "chroot")],
     "packaging": [
         Suite("old-cpu", 200, ".ci/old-cpu", "qemu"),
-        Suite("package", 300, ".ci/package"),
-        Suite("optimized", 1500, "make optimized && TRIBUTARYD=$PWD/build/optimized/tributaryd tests/system/brokers/kill-under-load"),
+        Suite("package", 300, "cmake/build installed && .ci/package build/release", "package"),
         Suite("compose", 400, "tests/deploy/image/compose", "machines namespaces"),
         Suite("kafka-images", 400, "tests/deploy/image/kafka-images", "machines namespaces"),
     ],
+    "optimized": [
+        Suite("optimized-package", 3600,
+              "make package && TRIBUTARYD=$PWD/build/optimized/bin/tributaryd tests/system/brokers/kill-under-load"),
+    ],
+    "hardened": [Suite("release-preset", 4800, "cmake --preset release && cmake --build --preset release && ctest --preset release")],
     "helm": [
         Suite("charts", 300, "tests/deploy/kubernetes/charts"),
         Suite("kubernetes-main", 1800, f"tests/deploy/kubernetes/run --without {OTHER_RELEASES}", "machines namespaces"),
@@ -267,7 +271,7 @@ GROUPS = {
 # How long each group took to pass on two cores, with only the gate's results in the compiler cache. At most 30. Only these groups take
 # turns after the gate, because with any other the length of a run would be unknown.
 MINUTES = {
-    "regions": 9, "threads": 22, "packaging": 14, "upgrades": 9, "first-release": 22,
+    "regions": 9, "threads": 22, "packaging": 5, "upgrades": 9, "first-release": 22,
     # In these, the time to compile is half of its CPU time.
     "memory": 30, "static-analysis": 23, "sanitized-broker": 26, "sanitized-libraries": 17,
     # The fuzz targets were built together, and that time is shared out by the size of the sources.

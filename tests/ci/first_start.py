@@ -53,6 +53,7 @@ class Build(Machine):
     def setUp(self) -> None:
         super().setUp()
         (self.tree / "CMakeLists.txt").write_text(PROJECT)
+        shutil.copy(ROOT / "CMakePresets.json", self.tree)
         (self.tree / "main.cc").write_text("#include <plain.h>\nint main() { return PRECOMPILED + PLAIN; }\n")
         self.install("precompiled.h", "#define PRECOMPILED 1\n")
         self.install("plain.h", "#define PLAIN 10\n")
