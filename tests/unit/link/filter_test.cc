@@ -60,7 +60,7 @@ TEST_F(FilterTest, IsSimple_OnlyWithFewConditionsAndNoRegularExpression) {
   EXPECT_FALSE(is_simple(R"(key exists and not value =~ "a")"));
   EXPECT_FALSE(is_simple(R"(contains("a"))"));
   EXPECT_FALSE(is_simple(fmt::format("offset in ({})", fmt::join(std::vector(100, 1), ", "))));
-  EXPECT_FALSE(is_simple(fmt::format("{}", fmt::join(std::vector(100, "key exists"), " or "))));
+  EXPECT_FALSE(is_simple(fmt::format("{}", fmt::join(std::vector<std::string>(100, "key exists"), " or "))));
 }
 
 TEST_F(FilterTest, Contains_LooksAtKeyValueAndHeadersInAnyCase) {
