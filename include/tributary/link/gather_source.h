@@ -184,6 +184,7 @@ class GatherSource final : public SourceTarget {
   struct Hearing {
     size_t left = 0;               // that are not contradicted; the last one of these is compared
     bool is_epoch_reused = false;  // the source has other records in the epoch of that one
+    bool was_missing = false;      // the source has reported an end below the witness that is sought
   };
   std::optional<Hearing> hearing_;
   TruncationDetector truncation_;

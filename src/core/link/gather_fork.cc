@@ -53,7 +53,9 @@ FetchAction GatherSource::hear_witness(const wire::FetchResponse::PartitionData&
 // all the evidence that there will be.
 FetchAction GatherSource::seek_witness(Offset start, Offset end) {
   const Offset offset = witnesses_[hearing_->left - 1].offset;
-  if (offset < start) return truncation_.is_suspected() ? drop_witness(kNoLeaderEpoch) : trust_witness();
+  // That evidence must outlast a later, higher end: the log may have grown again with other records.
+  hearing_->was_missing |= truncation_.is_suspected();
+  if (offset < start) return hearing_->was_missing ? drop_witness(kNoLeaderEpoch) : trust_witness();
   const bool is_after_fork = hearing_->left < witnesses_.size() && end <= offset;
   if (is_after_fork || truncation_.is_cut(end <= offset)) return drop_witness(kNoLeaderEpoch);
   return {FetchAction::Kind::kBackOff, -1,
@@ -73,6 +75,7 @@ FetchAction GatherSource::trust_witness() {
 
 FetchAction GatherSource::drop_witness(LeaderEpoch epoch_there) {
   truncation_ = {};
+  hearing_->was_missing = false;
   if (--hearing_->left > 0) {
     hearing_->is_epoch_reused = epoch_there == witnesses_[hearing_->left - 1].epoch;
     return {};
