@@ -101,6 +101,7 @@ class MirrorPartition final : public SourceTarget {
   void check_invariants() const;
   replica::FetchAction fail(std::string why);
   replica::FetchAction diverge(std::string why, Offset from);
+  replica::FetchAction go_on_without_comparing();
   replica::FetchAction search(const wire::FetchResponse::PartitionData& answer);
   void narrow_search(bool is_same);
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
@@ -137,6 +138,8 @@ class MirrorPartition final : public SourceTarget {
   std::optional<Search> search_;
   LeaderEpoch source_epoch_ = kNoLeaderEpoch;  // of the last record copied
   TruncationDetector truncation_;
+  std::optional<Offset>
+      shorter_end_;           // the lowest end below next() that was reported since the last comparison
   Offset skipped_until_ = 0;  // the end of the last hole in the source's archive
   Offset source_end_ = -1;
   Offset first_end_ = -1;  // of the source, when it was first reported

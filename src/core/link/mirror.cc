@@ -88,6 +88,19 @@ FetchAction MirrorPartition::diverge(std::string why, Offset from) {
   return fail(std::move(why));
 }
 
+// A source that has reported a shorter log may have grown again with other records. Only a comparison can
+// rule that out.
+FetchAction MirrorPartition::go_on_without_comparing() {
+  if (shorter_end_)
+    return diverge(
+        fmt::format("the source's log ended at offset {} after it was copied up to {}, and no batch "
+                    "is left to compare: it was probably truncated or created again",
+                    *shorter_end_, next()),
+        *shorter_end_);
+  enter(MirrorState::kMirroring);
+  return {};
+}
+
 void MirrorPartition::doubt_source() {
   if (state_ == MirrorState::kMirroring && partition_.log().end_offset() > 0) state_ = MirrorState::kInit;
 }
@@ -131,7 +144,7 @@ FetchAction MirrorPartition::begin() const {
     case MirrorState::kChecking:
       return truncation_.is_suspected() ? FetchAction{Kind::kAskOffsets, -1, {}} : FetchAction{};
     case MirrorState::kMirroring:
-      return {};
+      return shorter_end_ ? FetchAction{Kind::kAskOffsets, -1, {}} : FetchAction{};
     case MirrorState::kFailed:
       if (!search_ || search_->is_done()) return {Kind::kStop, -1, reason_};
       return own_batch_ ? FetchAction{} : FetchAction{Kind::kReadOwn, shifts().here(search_->next()), {}};
@@ -185,10 +198,7 @@ FetchAction MirrorPartition::refused(const Answer& answer) {
   const std::string why = describe_refusal(answer.error_code, notes);
   if (answer.error_code != ErrorCode::kOffsetOutOfRange) return {Kind::kBackOff, -1, why};
   if (notes.continues_at <= position().offset) return {Kind::kAskOffsets, -1, why};
-  if (state_ == MirrorState::kChecking) {  // the source no longer has the batch to compare with
-    enter(MirrorState::kMirroring);
-    return {};
-  }
+  if (state_ == MirrorState::kChecking) return go_on_without_comparing();
   const bool is_lost = !notes.gaps.empty();
   if (auto halt = is_lost ? lose({next(), notes.continues_at}, why) : std::nullopt) return *halt;
   const Offset skipped = notes.continues_at - next();
@@ -224,18 +234,17 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
     std::string why = fmt::format(
         "the source's log ends at offset {}, but was copied up to {}: it was truncated or created again", end,
         here);
-    return is_cut ? diverge(std::move(why), end) : FetchAction{Kind::kBackOff, -1, std::move(why)};
+    if (is_cut) return diverge(std::move(why), end);
+    shorter_end_ = std::min(end, shorter_end_.value_or(end));
+    doubt_source();
+    return {Kind::kBackOff, -1, std::move(why)};
   }
   note_source_end(end);
   if (state_ == MirrorState::kInit && partition_.log().end_offset() == 0)
     return begin_at(start, end, at_time);
-  if (start <= here) {
-    const bool compares = state_ == MirrorState::kChecking;
-    if (compares && start > wire::BatchView::parse(*own_batch_)->last_offset())
-      enter(MirrorState::kMirroring);
-    return {};
-  }
-  return skip_deleted({here, start});
+  if (start > here) return shorter_end_ ? go_on_without_comparing() : skip_deleted({here, start});
+  const bool can_compare = own_batch_ && start <= wire::BatchView::parse(*own_batch_)->last_offset();
+  return can_compare || state_ == MirrorState::kInit ? FetchAction{} : go_on_without_comparing();
 }
 
 // Returns what has to happen in place of going on behind the gap, if anything.
@@ -311,6 +320,7 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   if (auto why = is_compared ? std::nullopt : guard_.check(answer, ours->last_offset()))
     return begin_anew(answer, std::move(*why));
   follow_deletions(answer);  // a fetch session omits the partition from now on, until it changes
+  shorter_end_.reset();
   enter(MirrorState::kMirroring);
   return {};
 }

@@ -203,6 +203,47 @@ TEST_F(MirrorTest, BrokerThatLedTheSourceBefore_IsNotTakenForACutLog) {
   EXPECT_EQ(mirror_->state(), MirrorState::kMirroring);
 }
 
+TEST_F(MirrorTest, SourceWasShorterAndHasDeletedTheBatchToCompare_Stops) {
+  Source source, other;
+  for (int i = 0; i < 5; ++i) source.append();
+  for (int i = 0; i < 3; ++i) other.append();
+  catch_up(source);
+  restart();
+  ASSERT_EQ(catch_up(other).kind, Kind::kBackOff);
+  for (int i = 0; i < 6; ++i) other.append({.value_size = 11});
+  ASSERT_TRUE(other.log().advance_start_offset(5, 9));
+  EXPECT_EQ(catch_up(other).kind, Kind::kStop);
+  EXPECT_TRUE(mirror_->has_diverged);
+  EXPECT_EQ(end(), 5);
+}
+
+// Without a batch of its own, the mirror knows no epoch that would reveal the truncation.
+TEST_F(MirrorTest, SourceWasShorterAndTheMirrorHasNoBatchToCompare_Stops) {
+  Source source, other;
+  for (int i = 0; i < 5; ++i) source.append();
+  for (int i = 0; i < 3; ++i) other.append();
+  begin({StartAt::Kind::kLatest, 0});
+  catch_up(source);
+  ASSERT_EQ(fetch(other).kind, Kind::kBackOff);
+  for (int i = 0; i < 6; ++i) other.append({.value_size = 11});
+  EXPECT_EQ(catch_up(other).kind, Kind::kStop);
+  EXPECT_EQ(end(), 5);
+}
+
+TEST_F(MirrorTest, SourceWasShorterButHasTheSameBatch_MayDeleteItLater) {
+  Source source, before;
+  for (int i = 0; i < 5; ++i) source.append();
+  for (int i = 0; i < 3; ++i) before.append();
+  catch_up(source);
+  restart();
+  ASSERT_EQ(catch_up(before).kind, Kind::kBackOff);
+  ASSERT_EQ(catch_up(source).kind, Kind::kFetch);
+  ASSERT_TRUE(source.log().advance_start_offset(5, 5));
+  mirror_->doubt_source();
+  EXPECT_EQ(catch_up(source).kind, Kind::kFetch);
+  EXPECT_EQ(mirror_->state(), MirrorState::kMirroring);
+}
+
 TEST_F(MirrorTest, SourceCutAndGrownUnderAnotherEpoch_IsToldByTheEpoch) {
   Source source, other;
   for (int i = 0; i < 5; ++i) source.append();
