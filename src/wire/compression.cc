@@ -28,7 +28,7 @@ Status inflate_into(Codec codec, ByteView in, InflateSink& sink) {
     case Codec::kNone: {
       const MutableBytes to = sink.exactly(in.size());
       if (to.size() != in.size()) return fail(Errc::kTooLarge, "data passes the limit");
-      std::ranges::copy(in, to.begin());
+      std::copy(in.begin(), in.end(), to.begin());
       sink.filled(in.size());
       return {};
     }

@@ -18,7 +18,7 @@ using wire::ErrorCode;
 
 namespace {
 constexpr size_t kSlabSize = 64 * 1024;
-constexpr int64_t kStillCachedNs = 1'000'000;
+constexpr int64_t kStillCachedNs = 50'000'000;  // a quick consumer takes the largest response in this time
 constexpr size_t kMostFilteredOnShard = 64 * 1024;  // bytes in one read
 
 // Consumers stop if they get CORRUPT_MESSAGE. A file that was deleted or cannot be opened does not mean that
@@ -63,7 +63,7 @@ MutableBytes FetchBuffers::allocate(size_t bytes) {
 
 MutableBytes FetchBuffers::copy(ByteView bytes) {
   const MutableBytes to = allocate(bytes.size());
-  std::ranges::copy(bytes, to.begin());
+  std::copy(bytes.begin(), bytes.end(), to.begin());  // std::ranges::copy would go byte by byte
   return to;
 }
 

@@ -82,7 +82,7 @@ Result<ShareRecords> SharePartition::read(Offset from, size_t bytes) {
   const storage::ReadRequest request{from, bytes, isolation, true};
   if (const ByteView newest = partition_->log().read_newest(request, end); !newest.empty()) {
     net::BufferPtr copy = net::make_buffer(newest.size());
-    std::ranges::copy(newest, copy->data());
+    std::copy(newest.begin(), newest.end(), copy->data());
     return ShareRecords{from, copy, copy->bytes().first(newest.size())};
   }
   auto plan = plan_share_read(shard(), *partition_, request, if_alive(&SharePartition::pass_on));

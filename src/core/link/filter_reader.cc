@@ -106,7 +106,7 @@ FilterReader::Value FilterReader::parse(ByteView json, ByteView surroundings) {
   const uint8_t* text = json.data();
   if (surroundings.empty() || std::cmp_less(surroundings.data() + surroundings.size() - text, needed)) {
     if (padded_.size() < needed) padded_.resize(needed);
-    std::ranges::copy(json, padded_.begin());
+    std::copy(json.begin(), json.end(), padded_.begin());
     text = padded_.data();
   }
   source_ = as_text(json);

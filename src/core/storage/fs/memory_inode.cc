@@ -8,7 +8,7 @@ namespace {
 
 void write_into(std::vector<uint8_t>& content, uint64_t position, ByteView bytes) {
   if (content.size() < position + bytes.size()) content.resize(position + bytes.size());
-  std::ranges::copy(bytes, content.begin() + static_cast<ptrdiff_t>(position));
+  std::copy(bytes.begin(), bytes.end(), content.begin() + static_cast<ptrdiff_t>(position));
 }
 
 // A sector reaches the disk whole or not at all. Real ones are larger, but small files should be torn, too.

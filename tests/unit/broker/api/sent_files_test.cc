@@ -116,6 +116,8 @@ TEST_P(SentFiles, PagesLeftTheCache_AreReadAgain) {
     ASSERT_EQ(::fsync(file), 0);
     ASSERT_EQ(::posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED), 0);
     ::close(file);
+    std::this_thread::sleep_for(
+        std::chrono::milliseconds(50));  // the broker trusts its last look for so long
   });
   EXPECT_GT(broker_.metric("tributary_network_sendfile_readahead_bytes_total"), 0);
 }
