@@ -2,7 +2,8 @@
 option(TRIBUTARY_UNITS "compile several source files as one" ON)
 
 # tributary_compile(TARGET SOURCES...): adds SOURCES to TARGET, in units of equal size, and sets `compiled` to these. A unit names its
-# files relative to the tree, so that the compiler cache serves every clone.
+# files relative to the tree, so that the compiler cache serves every clone directly. CMake's UNITY_BUILD writes absolute paths: the cache
+# then has to preprocess each unit first, which takes 20 times as long. It also leaves out files with options of their own.
 function(tributary_compile target)
   set(size 40) # more would save little, and make a change of one file slow
   target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR})

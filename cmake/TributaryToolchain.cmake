@@ -62,9 +62,11 @@ if(TRIBUTARY_PROFILE STREQUAL "generate")
   add_link_options(-fprofile-generate)
 elseif(TRIBUTARY_PROFILE)
   # Without -pgso=false, all code that the training has not reached would be optimized for size.
-  add_compile_options(-fprofile-use=${TRIBUTARY_PROFILE} -flto=thin "SHELL:-mllvm -pgso=false" -Wno-backend-plugin)
+  add_compile_options(-fprofile-use=${TRIBUTARY_PROFILE} -flto=thin "SHELL:-mllvm -pgso=false" -Wno-backend-plugin -fno-plt)
   add_link_options(-flto=thin LINKER:-plugin-opt=-pgso=false)
-  # Moves the parts of functions that seldom run out of the way. A broker that often sleeps loses much time to cache misses.
+  # A broker that often sleeps loses much time to cache misses. lld puts functions that call each other side by side, and the parts of
+  # functions that seldom run are moved out of their way.
+  add_link_options(-fuse-ld=lld LINKER:-z,keep-text-section-prefix)
   add_link_options($<$<STREQUAL:${CMAKE_SYSTEM_PROCESSOR},x86_64>:-fsplit-machine-functions>)
 endif()
 if(TRIBUTARY_SANITIZE)
