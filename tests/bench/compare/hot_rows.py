@@ -1,5 +1,6 @@
 """The work that a broker does most, with one, three and eight shards, beside Apache Kafka and the floors. Each turn takes seconds."""
-import subprocess
+import pathlib
+import re
 from collections.abc import Callable
 from typing import Any
 
@@ -13,6 +14,7 @@ from compare.warm_kafka import free_space
 SUBJECTS = ("tributary-1", "tributary-3", "tributary-8", subjects.KAFKA, *subjects.FLOORS)
 SMALL = {"partitions": 4, "batch_bytes": 1200, "depth": 5}
 LARGE = {"partitions": 4, "batch_bytes": 128 * KIB, "records": 128, "depth": 5}
+MOST_PASSES = 8
 RUN_UP = 0.3  # seconds of the same work before the measurement
 
 
@@ -72,28 +74,33 @@ def catch_up(broker: Broker) -> dict:
     return per_gb(result, "fetched") | switches(result, "fetched") | {"s_per_gb": result["seconds"] / (result["fetched"]["bytes"] / 1e9)}
 
 
-def cached_share(broker: Broker, topic: str) -> float:
-    files = list(broker.directory.glob(f"*/{topic}-*/*.log"))
-    cached = subprocess.check_output(["fincore", "--bytes", "--noheadings", "--output", "RES", *files], text=True)
-    return sum(map(int, cached.split())) / sum(file.stat().st_size for file in files)
+def read_from_disk(broker: Broker) -> int:
+    return int(re.findall(r"^read_bytes: (\d+)", pathlib.Path(f"/proc/{broker.pid}/io").read_text(), re.MULTILINE)[0])
+
+
+def one_pass(broker: Broker, load: dict) -> dict:
+    before = read_from_disk(broker)
+    result = broker.measured("consume", **load)
+    gigabytes = result["fetched"]["bytes"] / 1e9
+    return per_gb(result, "fetched") | {"with_consumer": (result["cpu_seconds"] + result["client_cpu_seconds"]) / gigabytes,
+                                        "s_per_gb": result["seconds"] / gigabytes,
+                                        "from_disk": (read_from_disk(broker) - before) / 1e9 / gigabytes}
 
 
 def catch_up_once(is_cached: bool) -> Callable:
-    """One pass over 4 GB. Some machines soon reclaim clean pages, so the row reports how much was cached."""
+    """One pass over 4 GB. Some machines reclaim idle pages within seconds, so a cached pass is repeated if it had to read the disk."""
     def measure(broker: Broker) -> dict:
         load = {"topic": "older", "partitions": 16}
         if not any(broker.directory.glob("*/older-0")):
             broker.loadgen("produce", create=1, requests=amount(broker, 32_000, 32_000), **LARGE | load)
-        if is_cached:
-            broker.loadgen("consume", **load)
-        else:
+        if not is_cached:
             machine.flush_disks()
             machine.forget_pages(broker.directory, "older")
-        cached = cached_share(broker, "older")
-        result = broker.measured("consume", **load)
-        gigabytes = result["fetched"]["bytes"] / 1e9
-        return per_gb(result, "fetched") | {"with_consumer": (result["cpu_seconds"] + result["client_cpu_seconds"]) / gigabytes,
-                                            "s_per_gb": result["seconds"] / gigabytes, "cached": cached}
+            return one_pass(broker, load)
+        for _ in range(MOST_PASSES):
+            if (figures := one_pass(broker, load))["from_disk"] < 0.001:
+                return figures
+        raise RuntimeError(f"{broker.kind}: this machine does not keep 4 GB in its page cache")
     return measure
 
 
@@ -121,7 +128,7 @@ HOT_ROWS = [
     hot("replicated-large", "three brokers, acks=all, 128 KiB batches", large_batches(4000, acks=-1), GB, kind=Quorum),
     *(Row(name, f"a consumer reads 4 GB of 16 partitions from {place}", catch_up_once(is_cached),
           [Figure(GB, "CPU-s/GB", 1.0 if is_cached else None), Figure("with_consumer", "CPU-s/GB with the consumer", 1.0),
-           Figure("s_per_gb", "s/GB", 1.0), Figure("cached", "share in the page cache")],
+           Figure("s_per_gb", "s/GB", 1.0), Figure("from_disk", "share read from the disk")],
           pin=False, subjects=THREE_AND_KAFKA, group="reads", short=True)
       for name, place, is_cached in [("read-cached", "the page cache", True), ("read-cold", "the disk", False)]),
 ]
