@@ -75,6 +75,9 @@ void Fetcher::end_task(Place& place) {
 void Fetcher::take_time_off(const Key& key, Place& place, int64_t now_ms) {
   place.backoff_ms = longer(place.backoff_ms);
   rest_until(key, place, now_ms + place.backoff_ms);
+  // A link reports the fault until the next response, and a session leaves out an idle partition.
+  const auto gone = forgotten_.find(key);
+  if (gone != forgotten_.end() && options_.self == kNoNode) gone->second = true;
 }
 
 int64_t Fetcher::longer(int64_t backoff_ms) const {

@@ -371,6 +371,19 @@ TEST_F(FetcherTest, RemovedAndBackInTheSameSession_HearsWhatWasToldMeanwhile) {
   EXPECT_EQ(next->topics.size(), 2u);
 }
 
+TEST_F(FetcherTest, LinkBackAfterAFault_GetsAResponseFromAnIdleSource) {
+  Replica leader("l"), own("f");
+  leader.lead(LeaderEpoch{1});
+  FollowerState target(*own.log, LeaderEpoch{1}, 0);
+  Fetcher fetcher({.self = kNoNode});
+  fetcher.add(key_, target);
+  const auto request = fetcher.next(now_);
+  fetcher.on_answer(FetchAnswer(*leader.log, LeaderEpoch{1}, request->topics[0].partitions[0], 0).response,
+                    now_);
+  fetcher.back_off(key_, now_);
+  EXPECT_EQ(fetcher.next(now_ + 10'000)->session_epoch, 0) << "the session would leave the partition out";
+}
+
 TEST_F(FetcherTest, TimeOffIsOver_HeldBack_RestsOnUntilItIsNot) {
   Replica own("f");
   FollowerState follower(*own.log, LeaderEpoch{1}, 0);
