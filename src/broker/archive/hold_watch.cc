@@ -38,6 +38,10 @@ void HoldWatch::follow(const control::Image& image) {
            value_of(link::kIncarnationKey), value_of(link::kCheckedArchivesKey)};
   }
   const Lock lock(mutex_);
+  // Two commands can end a hold at once, and the lower name can come last. The store may have the higher one
+  // by then, so that one stays.
+  now.is_lowered = now.incarnation < metadata_.incarnation;
+  if (now.is_lowered) now.incarnation = metadata_.incarnation;
   if (std::exchange(metadata_, now) == now && stored_) return;
   announce();
   job_.run_now();
@@ -137,6 +141,7 @@ void HoldWatch::report() {
   const InMetadata own = metadata_;
   const std::string archive = stored_ ? stored_->archive : "";
   lock.unlock();
+  if (own.is_lowered) write_metadata({{link::kIncarnationKey, own.incarnation}});
   is_replaced_ ? node_.problems.raise({kReplaced, "", why}) : node_.problems.clear(kReplaced);
   if (!why.empty() && !why.starts_with(link::kUndecided)) return problem_.raise(why);
   if (!may_write_) return;
@@ -148,16 +153,17 @@ void HoldWatch::report() {
     service_.departed_topics->note_change();
   }
   if (own.archives.empty() || !own.has_ended_for(archive))
-    note_end(link::join_archives(own.archives, archive));
+    write_metadata({{link::kNoHoldKey, "true"},
+                    {link::kCheckedArchivesKey, link::join_archives(own.archives, archive)}});
 }
 
-void HoldWatch::note_end(std::string archives) {
+void HoldWatch::write_metadata(Settings settings) {
   net::post(node_.control,
-            [&service = service_, kept = std::make_shared<const std::string>(std::move(archives))] {
+            [&service = service_, kept = std::make_shared<const Settings>(std::move(settings))] {
               wire::IncrementalAlterConfigsRequest request;
               request.resources.push_back({static_cast<int8_t>(control::ResourceType::kBroker), "", {}, {}});
-              request.resources.back().configs.push_back({link::kNoHoldKey, 0, "true", {}});
-              request.resources.back().configs.push_back({link::kCheckedArchivesKey, 0, *kept, {}});
+              for (const auto& [key, value] : *kept)
+                request.resources.back().configs.push_back({key, 0, value, {}});
               service.cluster.remote_controller->alter_configs(
                   std::move(request), [kept](const wire::IncrementalAlterConfigsResponse*) {});
             });

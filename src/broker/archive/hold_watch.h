@@ -24,9 +24,11 @@ class HoldWatch {
   bool is_replaced() const { return is_replaced_; }
 
  private:
+  using Settings = std::vector<std::pair<std::string_view, std::string>>;
   struct InMetadata {
     bool has_ended = false, is_ordered = false;
     std::string incarnation = {}, archives = {};
+    bool is_lowered = false;  // the metadata has a lower incarnation than this one, which it had before
     bool operator==(const InMetadata&) const = default;
 
     bool has_ended_for(std::string_view archive) const {
@@ -45,7 +47,7 @@ class HoldWatch {
   bool is_of_lost_cluster() const REQUIRES(mutex_);
   void announce() REQUIRES(mutex_);
   void report();
-  void note_end(std::string archives);
+  void write_metadata(Settings settings);
 
   ArchiveService& service_;
   Node& node_ = service_.node;
