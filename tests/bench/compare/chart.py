@@ -4,7 +4,7 @@ from html import escape
 
 Group = tuple[str, list[float | None]]  # a label, and a share for each series
 
-INK, COLOURS = "#737d88", ("#2a9d8f", "#2f7de1", "#d08a1d")
+INK, COLOURS = "#737d88", ("#2f7de1", "#d08a1d")
 WIDTH, LEFT, RIGHT, TOP = 890, 380, 50, 88
 BAR, STEP, GAP = 10, 13, 14
 
