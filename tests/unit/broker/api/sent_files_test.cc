@@ -116,8 +116,12 @@ TEST_P(SentFiles, PagesLeftTheCache_AreReadAgain) {
     ASSERT_EQ(::fsync(file), 0);
     ASSERT_EQ(::posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED), 0);
     ::close(file);
-    std::this_thread::sleep_for(
-        std::chrono::milliseconds(50));  // the broker trusts its last look for so long
+    // The broker trusts its last look at the cache for 50 ms, and holds a fetch at the end for as long.
+    auto waiting = fetch_all();
+    waiting.topics[0].partitions[0].fetch_offset = kSentBatches + 1;
+    waiting.min_bytes = 1 << 20;
+    waiting.max_wait_ms = 50;
+    ASSERT_TRUE(client_.call<wire::FetchResponse>(waiting, 12));
   });
   EXPECT_GT(broker_.metric("tributary_network_sendfile_readahead_bytes_total"), 0);
 }
