@@ -28,6 +28,10 @@ run: broker    ## install packages, build, and start one broker with its data in
 cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
 	@examples/three-brokers
 
+store:    ## start MinIO on 127.0.0.1:9000 with the bucket my-backup, to try the archive
+	@.ci/install minio
+	@$(AS_OWNER) examples/object-store
+
 demo: $(or $(NAME),regions)-demo    ## show it with real records; NAME is regions (the default), secure, streams, queue, archive or platform; OPTIONS=--stay
 
 regions-demo: programs
@@ -180,6 +184,6 @@ wan: build
 	@tests/bench/wan
 	@tests/interop/kafka/links --seconds 300
 
-.PHONY: help run cluster demo programs broker build hardened optimized install package image clean check test lint format suite bench tools suite-tools bench-tools java
+.PHONY: help run cluster store demo programs broker build hardened optimized install package image clean check test lint format suite bench tools suite-tools bench-tools java
 .PHONY: regions-demo secure-demo streams-demo queue-demo archive-demo platform-demo
 .PHONY: $(AFTER_BUILD) $(AFTER_PROGRAMS) asan tsan platform sim fuzz bad-days fault mixed wan

@@ -8,13 +8,14 @@ import tempfile
 INSIDE = "TRIBUTARY_TEST_DIRECTORY"  # set for the process inside the namespaces
 
 
-def run_inside(work: pathlib.Path) -> int:
-    """Runs this program again in the namespaces, and returns its exit code."""
+def run_inside(work: pathlib.Path, arguments: list[str] | None = None) -> int:
+    """Runs this program again in the namespaces, by default with the same arguments, and returns its exit code."""
+    program = sys.argv if arguments is None else [sys.argv[0], *arguments]
     user = [] if os.geteuid() == 0 else ["--user", "--map-root-user"]
     spaces = ["setpriv", "--pdeathsig", "KILL", "unshare", *user, "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
     # The shell is the first process there, and waits for those whose parents are gone. ip keeps its namespaces in /run.
     shell = ["bash", "-c", 'mount -t tmpfs tmpfs /run && "$@"; exit $?', "bash"]
-    process = subprocess.Popen([*spaces, *shell, sys.executable, *sys.argv], env=os.environ | {INSIDE: str(work)})
+    process = subprocess.Popen([*spaces, *shell, sys.executable, *program], env=os.environ | {INSIDE: str(work)})
     try:
         return process.wait()
     finally:
