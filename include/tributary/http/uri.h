@@ -29,7 +29,7 @@ struct Origin {
 // Reads http(s)://host[:port], with or without a '/' behind it.
 Result<Origin> parse_origin(const std::string& address);
 
-// Reads name=value&name=value, and decodes both. A '+' stays, as it does in base64 that nobody has encoded.
-std::optional<Parameters> parse_query(std::string_view query);
+// Reads name=value&name=value, and decodes both. A name without '=' has an empty value.
+std::optional<Parameters> parse_query(std::string_view query, char for_plus = ' ');
 
 }  // namespace tributary::http

@@ -1,11 +1,10 @@
 #include "tributary/admin/url.h"
 
-#include <algorithm>
-
-#include "tributary/base/text.h"
 #include "tributary/http/uri.h"
 
 namespace tributary::admin {
+
+constexpr const char* kBrokenEscape = "the URL has a % without two hex digits; write %25 for a percent sign";
 
 std::optional<std::string_view> match_path(std::string_view pattern, std::string_view path) {
   if (path.ends_with('/')) path.remove_suffix(1);
@@ -19,19 +18,12 @@ std::optional<std::string_view> match_path(std::string_view pattern, std::string
 
 Result<std::string> percent_decoded(std::string_view text) {
   if (auto decoded = tributary::http::decode_uri(text, '+')) return *std::move(decoded);
-  return fail(Errc::kInvalidArgument, "the URL has a % without two hex digits; write %25 for a percent sign");
+  return fail(Errc::kInvalidArgument, kBrokenEscape);
 }
 
 Result<Query> parse_query(std::string_view query) {
-  Query parameters;
-  for (std::string& part : split(query, '&')) {
-    std::ranges::replace(part, '+', ' ');
-    const size_t equals = std::min(part.find('='), part.size());
-    TRIBUTARY_ASSIGN(std::string name, percent_decoded(part.substr(0, equals)));
-    TRIBUTARY_ASSIGN(std::string value, percent_decoded(part.substr(std::min(equals + 1, part.size()))));
-    parameters.emplace_back(std::move(name), std::move(value));
-  }
-  return parameters;
+  if (auto parameters = tributary::http::parse_query(query)) return *std::move(parameters);
+  return fail(Errc::kInvalidArgument, kBrokenEscape);
 }
 
 }  // namespace tributary::admin

@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
+
+#include "tributary/base/percent_decoding.h"
 
 namespace tributary::http {
 namespace {
@@ -42,21 +43,8 @@ std::string encode_query(const Parameters& parameters) {
 }
 
 std::optional<std::string> decode_uri(std::string_view text, char for_plus) {
-  std::string decoded;
-  decoded.reserve(text.size());
-  for (size_t at = 0; at < text.size(); ++at) {
-    if (text[at] != '%') {
-      decoded += text[at] == '+' ? for_plus : text[at];
-      continue;
-    }
-    uint8_t byte = 0;
-    const char* const digits = text.data() + at + 1;
-    if (text.size() - at < 3 || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2)
-      return std::nullopt;
-    decoded += static_cast<char>(byte);
-    at += 2;
-  }
-  return decoded;
+  PercentDecoded decoded = decode_percents(text, for_plus);
+  return decoded.is_well_formed ? std::optional(std::move(decoded.text)) : std::nullopt;
 }
 
 Result<Origin> parse_origin(const std::string& address) {
@@ -69,14 +57,14 @@ Result<Origin> parse_origin(const std::string& address) {
   return fail(Errc::kInvalidArgument, fmt::format("'{}' is not of the form http(s)://host[:port]", address));
 }
 
-std::optional<Parameters> parse_query(std::string_view query) {
+std::optional<Parameters> parse_query(std::string_view query, char for_plus) {
   Parameters parameters;
   for (const auto part : std::views::split(query, '&')) {
     const std::string_view pair(part.begin(), part.end());
     if (pair.empty()) continue;
-    const size_t equals = pair.find('=');
-    if (equals == std::string_view::npos) return std::nullopt;
-    auto name = decode_uri(pair.substr(0, equals), '+'), value = decode_uri(pair.substr(equals + 1), '+');
+    const size_t equals = std::min(pair.find('='), pair.size());
+    auto name = decode_uri(pair.substr(0, equals), for_plus);
+    auto value = decode_uri(pair.substr(std::min(equals + 1, pair.size())), for_plus);
     if (!name || !value) return std::nullopt;
     parameters.emplace_back(std::move(*name), std::move(*value));
   }

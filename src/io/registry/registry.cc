@@ -35,12 +35,11 @@ Result<schema::Request> request_of(const schema::Call& call) {
     if (!decoded) return malformed;
     request.path.push_back(std::move(*decoded));
   }
-  for (const std::string& part : split(target.substr(std::min(mark + 1, target.size())), '&')) {
-    const size_t equals = std::min(part.find('='), part.size());
-    const auto value = http::decode_uri(part.substr(std::min(equals + 1, part.size())));
-    if (!value) return malformed;
-    std::string& all = request.query[part.substr(0, equals)];
-    all.append(all.empty() ? "" : "\n").append(*value);
+  const auto query = http::parse_query(target.substr(std::min(mark + 1, target.size())));
+  if (!query) return malformed;
+  for (const auto& [name, value] : *query) {
+    std::string& all = request.query[name];
+    all.append(all.empty() ? "" : "\n").append(value);
   }
   return request;
 }

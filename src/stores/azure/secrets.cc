@@ -19,7 +19,8 @@ Result<Credentials> parse_key(std::string_view text) {
 }
 
 Result<Credentials> parse_signature(std::string_view text) {
-  auto parameters = http::parse_query(text.substr(text.find('?') + 1));
+  // A '+' stays, because the signature may be base64 that was not percent-encoded.
+  auto parameters = http::parse_query(text.substr(text.find('?') + 1), '+');
   const auto is_signature = [](const auto& one) { return one.first == "sig" && !one.second.empty(); };
   if (!parameters || std::ranges::none_of(*parameters, is_signature))
     return fail(Errc::kInvalidArgument,

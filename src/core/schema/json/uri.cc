@@ -1,22 +1,12 @@
 #include "json/uri.h"
 
-#include "tributary/base/hex.h"
+#include "tributary/base/percent_decoding.h"
 #include "tributary/base/text.h"
 
 namespace tributary::schema::json_schema {
 namespace {
 
 constexpr size_t kNowhere = std::string_view::npos;
-
-std::string percent_decoded(std::string_view text) {
-  std::string plain;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const auto byte = text[i] == '%' && i + 2 < text.size() ? from_hex(text.substr(i + 1, 2)) : std::nullopt;
-    plain += byte ? byte->front() : text[i];
-    if (byte) i += 2;
-  }
-  return plain;
-}
 
 std::string without_dots(std::string_view path) {
   std::vector<std::string> kept;
@@ -49,7 +39,7 @@ std::string document_at(std::string_view base, std::string_view reference) {
 Address resolve(std::string_view base, std::string_view reference) {
   const size_t hash = reference.find('#');
   return {document_at(base, reference.substr(0, hash)),
-          hash == kNowhere ? "" : percent_decoded(reference.substr(hash + 1))};
+          hash == kNowhere ? "" : decode_percents(reference.substr(hash + 1), '+').text};
 }
 
 std::vector<std::string> steps_of(std::string_view pointer) {
