@@ -3,7 +3,7 @@
 #include "shard/endpoint.h"
 #include "shard/shard.h"
 #include "tributary/net/peer_frame.h"
-#include "tributary/wire/messages/produce.h"
+#include "tributary/wire/single_produce.h"
 
 namespace tributary::broker {
 
@@ -42,14 +42,8 @@ void TopicWriter::next() {
   const auto leader = shard_.image()->find_broker(topic->partitions[kPartition].leader);
   const auto* address = leader ? endpoint_on(*leader, shard_.node().inter_broker_listener) : nullptr;
   if (address == nullptr) return finish(fail(Errc::kBusy, fmt::format("{} has no leader", order.topic)));
-  wire::ProduceRequest request;
-  request.acks = -1;
-  request.timeout_ms = kProduceTimeoutMs;
-  auto& written = request.topic_data.emplace_back();
-  written.name = order.topic;
-  auto& data = written.partition_data.emplace_back();
-  data.index = kPartition;
-  data.records = ByteView(order.batches[order.written]);
+  const auto request =
+      wire::single_produce(order.topic, kPartition, order.batches[order.written], kProduceTimeoutMs);
   socket_->exchange({address->listener, address->host, address->port},
                     net::frame_of(request, kVersion, ++correlation_, client_id_), 2 * kProduceTimeoutMs,
                     while_alive_([this](Result<ByteView> answer) { take(std::move(answer)); }));
@@ -59,9 +53,8 @@ void TopicWriter::take(Result<ByteView> answer) {
   wire::ProduceResponse response;
   if (Status whole = net::decode_answer(answer, response, kVersion, correlation_); !whole)
     return finish(whole);
-  const bool told = !response.responses.empty() && !response.responses.front().partition_responses.empty();
-  const auto error = told ? response.responses.front().partition_responses.front().error_code
-                          : wire::ErrorCode::kUnknownServerError;
+  const auto outcome = wire::single_outcome(response);
+  const auto error = outcome ? (*outcome)->error_code : wire::ErrorCode::kUnknownServerError;
   if (error != wire::ErrorCode::kNone)
     return finish(fail(
         Errc::kBusy, fmt::format("cannot write to {}: {}", orders_.front().topic, wire::error_name(error))));

@@ -3,7 +3,7 @@
 #include "activity/traffic.h"
 #include "shares/shard_shares.h"
 #include "tributary/net/peer_frame.h"
-#include "tributary/wire/messages/produce.h"
+#include "tributary/wire/single_produce.h"
 
 namespace tributary::broker {
 namespace {
@@ -61,20 +61,15 @@ void LetterBatch::run_here(Shard& shard) {
 }
 
 void LetterBatch::encode(wire::Writer& out, int16_t version) const {
-  wire::ProduceRequest request{.acks = -1, .timeout_ms = kTimeoutMs};
-  auto& topic = request.topic_data.emplace_back();
-  topic.name = letters_->topic;
-  topic.partition_data.push_back({.index = letters_->partition, .records = letters_->batch});
-  request.encode(out, version);
+  wire::single_produce(letters_->topic, letters_->partition, letters_->batch, kTimeoutMs)
+      .encode(out, version);
 }
 
 Status LetterBatch::take(Result<ByteView>& response, int16_t version, int32_t correlation) {
   wire::ProduceResponse decoded;
   TRIBUTARY_TRY(net::decode_answer(response, decoded, version, correlation));
-  if (decoded.responses.empty() || decoded.responses.front().partition_responses.empty())
-    return tributary::fail(Errc::kCorruption, "its response lacks the partition");
-  const auto& answer = decoded.responses.front().partition_responses.front();
-  std::exchange(letters_, {})->done(answer.error_code, std::string(answer.error_message.value_or("")));
+  TRIBUTARY_ASSIGN(const auto* outcome, wire::single_outcome(decoded));
+  std::exchange(letters_, {})->done(outcome->error_code, std::string(outcome->error_message.value_or("")));
   return {};
 }
 

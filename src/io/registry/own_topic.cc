@@ -5,9 +5,9 @@
 #include "tributary/base/clock.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/wire/messages/create_topics.h"
-#include "tributary/wire/messages/produce.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/schema_topics.h"
+#include "tributary/wire/single_produce.h"
 
 namespace tributary::registry {
 namespace {
@@ -94,19 +94,12 @@ Status append_at(client::Cluster& cluster, const SchemaTopic& topic, Offset at,
   const std::vector<uint8_t> batch = batch_of(records);
   std::array<uint8_t, sizeof(at)> offset{};
   store_be(offset.data(), at);
-  wire::ProduceRequest request;
-  request.acks = -1;
-  request.timeout_ms = cluster.timeout_ms() / 2;
-  auto& asked = request.topic_data.emplace_back();
-  asked.name = topic.name;
-  asked.topic_id = topic.id;
-  auto& partition = asked.partition_data.emplace_back();
-  partition.records = batch;
-  partition.unknown_tags.add(wire::kOnlyAtOffsetTag, offset);
+  auto request = wire::single_produce(topic.name, 0, batch, cluster.timeout_ms() / 2);
+  request.topic_data.front().topic_id = topic.id;
+  request.topic_data.front().partition_data.front().unknown_tags.add(wire::kOnlyAtOffsetTag, offset);
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::ProduceResponse>(topic.leader, request));
-  if (answer->responses.empty() || answer->responses.front().partition_responses.empty())
-    return fail(Errc::kIo, "the response to Produce is empty");
-  const auto& told = answer->responses.front().partition_responses.front();
+  TRIBUTARY_ASSIGN(const auto* outcome, wire::single_outcome(*answer));
+  const auto& told = *outcome;
   if (told.error_code == ErrorCode::kNone) return {};
   if (told.error_code == ErrorCode::kInvalidRecord)
     return fail(

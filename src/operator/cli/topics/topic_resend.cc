@@ -11,7 +11,7 @@
 #include "tributary/ops/batches.h"
 #include "tributary/ops/topics.h"
 #include "tributary/storage/truncated_records.h"
-#include "tributary/wire/messages/produce.h"
+#include "tributary/wire/single_produce.h"
 
 namespace tributary::cli {
 namespace {
@@ -125,20 +125,11 @@ Result<wire::ErrorCode> Resender::produce_once(ByteView batch) {
     leader_ = partition->leader;
     if (leader_ < 0) return wire::ErrorCode::kLeaderNotAvailable;
   }
-  constexpr int16_t kLastVersionWithNames = 12;
-  wire::ProduceRequest request;
-  request.acks = -1;
-  request.timeout_ms = cluster_.timeout_ms();
-  auto& topic = request.topic_data.emplace_back();
-  topic.name = target_.first;
-  auto& partition = topic.partition_data.emplace_back();
-  partition.index = target_.second;
-  partition.records = batch;
+  const auto request = wire::single_produce(target_.first, target_.second, batch, cluster_.timeout_ms());
   TRIBUTARY_ASSIGN(const auto answer,
-                   cluster_.ask<wire::ProduceResponse>(leader_, request, kLastVersionWithNames));
-  if (answer->responses.empty() || answer->responses.front().partition_responses.empty())
-    return fail(Errc::kCorruption, "the broker's response lacks the partition");
-  return answer->responses.front().partition_responses.front().error_code;
+                   cluster_.ask<wire::ProduceResponse>(leader_, request, wire::kLastProduceByName));
+  TRIBUTARY_ASSIGN(const auto* outcome, wire::single_outcome(*answer));
+  return outcome->error_code;
 }
 
 // The folder's name says where its records came from.

@@ -8,13 +8,11 @@
 #include "tributary/ops/configs.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/letter_headers.h"
-#include "tributary/wire/messages/produce.h"
 #include "tributary/wire/record_batch.h"
+#include "tributary/wire/single_produce.h"
 
 namespace tributary::ops {
 namespace {
-
-constexpr int16_t kProduceByName = 12;
 
 std::optional<ByteView> view_of(const std::optional<std::string>& text) {
   return text ? std::optional(as_bytes(*text)) : std::nullopt;
@@ -55,7 +53,7 @@ Result<std::optional<int32_t>> place_again(Session& session, const TopicInfo& to
   if (from.partitions.size() == topic.partitions.size()) {
     say("the partition with the number that it came from");
     if (const auto warning = options.key ? compare_key_hashes(session.cluster(), from, topic) : std::nullopt)
-      session.report.note(*warning);
+      session.report.warn(*warning);
     return options.from_partition;
   }
   if (!options.key) return std::nullopt;
@@ -109,23 +107,16 @@ Status check_topic_takes(Cluster& cluster, const SendOptions& options, size_t si
 }
 
 Status append_batch(Cluster& cluster, int32_t leader, ByteView batch, SentRecord& sent) {
-  wire::ProduceRequest request;
-  request.acks = -1;
-  request.timeout_ms = cluster.timeout_ms() / 2;
-  auto& topic = request.topic_data.emplace_back();
-  topic.name = sent.topic;
-  auto& partition = topic.partition_data.emplace_back();
-  partition.index = sent.partition;
-  partition.records = batch;
-  const auto answer = cluster.ask<wire::ProduceResponse>(leader, request, kProduceByName);
+  const auto request = wire::single_produce(sent.topic, sent.partition, batch, cluster.timeout_ms() / 2);
+  const auto answer = cluster.ask<wire::ProduceResponse>(leader, request, wire::kLastProduceByName);
   const auto unsure = [](const std::string& why) {
     return fail(Errc::kIo,
                 why + "; the record may have been written, so look for it before you send it again");
   };
   if (!answer) return unsure(answer.error().message);
-  if ((*answer)->responses.empty() || (*answer)->responses.front().partition_responses.empty())
-    return unsure("the broker's response lacks the partition");
-  const auto& outcome = (*answer)->responses.front().partition_responses.front();
+  const auto found = wire::single_outcome(**answer);
+  if (!found) return unsure(found.error().message);
+  const auto& outcome = **found;
   if (const wire::ErrorCode code = outcome.error_code; code != wire::ErrorCode::kNone) {
     const std::string why = describe(code, outcome.error_message.value_or(""));
     const bool was_appended = code == wire::ErrorCode::kRequestTimedOut ||
