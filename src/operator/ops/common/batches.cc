@@ -40,6 +40,9 @@ Result<Offset> visit_batches(const wire::FetchResponse::PartitionData& data, Off
   for (ByteView rest = data.records.value_or(ByteView{}); !rest.empty();) {
     const auto batch = wire::BatchView::parse(rest);
     if (!batch) break;  // the last one may be cut off
+    if (!batch->crc_matches())
+      return fail(Errc::kCorruption,
+                  fmt::format("the batch at offset {} has a wrong checksum", batch->base_offset()));
     if (!aborted.drop(*batch)) TRIBUTARY_TRY(visit(*batch));
     next = batch->next_offset();
     rest = rest.subspan(batch->size());

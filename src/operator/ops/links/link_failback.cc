@@ -5,19 +5,15 @@
 
 #include "links/link_effects.h"
 #include "tributary/link/mirror_topic.h"
+#include "tributary/ops/batches.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/groups.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
 #include "tributary/ops/topics.h"
-#include "tributary/wire/messages/fetch.h"
-#include "tributary/wire/record_batch.h"
 
 namespace tributary::ops {
 namespace {
-
-constexpr int16_t kLastFetchByName = 12;
-constexpr int32_t kFetchBytes = 4 << 20;
 
 Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
                                        const LinkFailbackOptions& options) {
@@ -78,36 +74,12 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
 // Counts the records. Transaction markers do not count.
 Status count_records(Session& session, FailbackCut& cut) {
   cut.records = 0;
-  for (Offset next = cut.common; next < cut.end;) {
-    wire::FetchRequest request;
-    request.max_bytes = kFetchBytes;
-    auto& topic = request.topics.emplace_back();
-    topic.topic = cut.topic;
-    auto& partition = topic.partitions.emplace_back();
-    partition.partition = cut.partition;
-    partition.fetch_offset = next;
-    partition.partition_max_bytes = kFetchBytes;
-    TRIBUTARY_ASSIGN(const auto answer,
-                     session.cluster().ask<wire::FetchResponse>(cut.leader, request, kLastFetchByName));
-    const auto* part = answer->responses.empty() || answer->responses.front().partitions.empty()
-                           ? nullptr
-                           : &answer->responses.front().partitions.front();
-    if (part == nullptr || part->error_code != wire::ErrorCode::kNone || !part->records ||
-        part->records->empty())
-      return fail(Errc::kBusy,
-                  fmt::format("{} partition {} cannot be read at offset {}", cut.topic, cut.partition, next));
-    const Offset before = next;
-    for (ByteView rest = *part->records; !rest.empty();) {
-      const auto batch = wire::BatchView::parse(rest);
-      if (!batch) break;  // the last one may be cut off
-      if (!batch->is_control()) *cut.records += batch->record_count();
-      next = batch->next_offset();
-      rest = rest.subspan(batch->size());
-    }
-    if (next <= before)
-      return fail(Errc::kCorruption, fmt::format("{} partition {} has a damaged batch at offset {}",
-                                                 cut.topic, cut.partition, before));
-  }
+  const auto count = [&](const wire::BatchView& batch) {
+    if (!batch.is_control()) *cut.records += batch.record_count();
+    return Status{};
+  };
+  TRIBUTARY_TRY(
+      read_batches(session.cluster(), {{cut.topic, cut.partition}, cut.leader, cut.common, cut.end}, count));
   return {};
 }
 
