@@ -235,6 +235,7 @@ GROUPS = {
         Suite("platform-cut", 600, f"{PLATFORM} --seconds 90 --cut 45 --shards 3", "platform namespaces"),
         Suite("platform-disaster", 600, f"{PLATFORM} --disaster", "platform"),
     ],
+    "documentation": [Suite("manual-examples", 1500, "tests/system/manual/run", "minio java namespaces")],
     "observability": [
         Suite("console", 900, "tests/system/console/run", "console"),
         script("interop/clients/alerts", 300),
@@ -290,6 +291,7 @@ MANUAL = [
     Suite("year", 0, "tests/system/year/run", "java year namespaces"),
     Suite("kubernetes", 0, "tests/deploy/kubernetes/run", "machines java namespaces"),
     Suite("checks", 0, ".ci/checks --all", MATRIX),
+    Suite("planted-replication", 0, "cmake/build planted_replication && tests/sim/planted-switches search build/release/bin replication"),
     Suite("asan", 0, "make asan"),
     Suite("tsan", 0, "make tsan"),
     Suite("coverage", 0, "tests/sim/daemon/coverage", "llvm"),

@@ -1,4 +1,4 @@
-"""The faults of logs and replication. `planted` plants them one by one, and `planted-switches write-daemon` all at once.
+"""The faults of logs and replication. `planted-switches` plants them for replication_sim and for daemon_sim.
 
 They have the form of switched_faults.py.
 
