@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "security/unauthenticated_listener.h"
 #include "shard/shard.h"
 #include "tributary/base/endpoint.h"
 #include "tributary/control/current_settings.h"
@@ -97,13 +98,8 @@ void NodeListeners::log() const {
     if (listener.for_controllers) told = "for controllers and brokers";
     spdlog::info("listener {}: listening on {}, {}", listener.name,
                  listening_address(listener.host, listener.port), told);
-    if (listener.protocol == config::SecurityProtocol::kPlaintext && !is_loopback(listener.host) &&
-        values_.get_string("authorizer.class.name").empty()) {
-      spdlog::warn(
-          "listener {} has no authentication: everyone who can reach port {} can read, write and delete all "
-          "data; see docs/operate/security.md, or listen on 127.0.0.1 only",
-          listener.name, listener.port);
-    }
+    if (const auto warning = authentication_warning(values_, listener.name, listener.protocol, listener.host))
+      spdlog::warn("{}", *warning);
   }
 }
 
