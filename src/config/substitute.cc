@@ -20,7 +20,8 @@ Result<std::string> variable(std::string_view inside, const Surroundings& surrou
   const auto value = surroundings.environment(name);
   if (mark == std::string_view::npos) {
     if (value) return *value;
-    return fail(Errc::kInvalidArgument, fmt::format("the environment variable {} is not set", name));
+    return fail(Errc::kInvalidArgument, fmt::format("the environment variable {} is not set{}", name,
+                                                    surroundings.advice_on_unset_variable));
   }
   const bool has_value = value && !value->empty();
   const std::string text(inside.substr(mark + 2));

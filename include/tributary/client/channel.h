@@ -38,6 +38,10 @@ class Channel {
   const Greeting& greeting() const { return handshake_.greeting(); }
   bool is_receiving() const { return exchange_ == Exchange::kRequest && received_ > 0; }
   bool was_closed() const { return was_closed_; }  // by the peer
+  // After an error: whether it occurred while the peer was checking the SASL credentials.
+  bool is_authenticating() const {
+    return exchange_ != Exchange::kRequest && !was_served_ && handshake_.has_sent_credentials();
+  }
 
  private:
   enum class Exchange : uint8_t { kNone, kHandshake, kRequest };

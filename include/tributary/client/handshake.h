@@ -45,6 +45,7 @@ class Handshake {
   Result<std::optional<Frame>> take(ByteView response);
 
   bool is_logging_in() const { return awaited_ != wire::ApiKey::kApiVersions; }
+  bool has_sent_credentials() const { return awaited_ == wire::ApiKey::kSaslAuthenticate; }
   const Greeting& greeting() const { return greeting_; }
   int64_t session_lifetime_ms() const { return session_lifetime_ms_; }  // 0: the session does not end
 

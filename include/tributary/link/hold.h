@@ -7,6 +7,7 @@
 //
 // Only an operator ends a hold, by a recovery or with `tributary archive resume`.
 #pragma once
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -14,10 +15,29 @@ namespace tributary::link {
 
 // Among the defaults of all brokers, for a client that names it: why the cluster is held, or an empty text.
 inline constexpr std::string_view kHoldKey = "tributary.hold";
-// Its reason begins so until the broker knows whether there is a hold.
+// Likewise: the HoldKind, as a number. Brokers of earlier versions do not return it.
+inline constexpr std::string_view kHoldKindKey = "tributary.hold.kind";
+
+enum class HoldKind : uint8_t {
+  kNone = 0,
+  kUndecided = 1,  // the object store has not yet shown whether there is a hold
+  kStartedEmpty = 2,
+  kRecovering = 3,
+  kReplaced = 4,
+};
+
+struct HoldState {
+  HoldKind kind = HoldKind::kNone;
+  std::string reason = {};
+  bool operator==(const HoldState&) const = default;
+};
+
+// Earlier versions know the kind only by how the reason begins. So these two texts are part of the protocol.
 inline constexpr std::string_view kUndecided = "waiting for ";
-// Its reason begins so if the cluster was replaced.
 inline constexpr std::string_view kReplacedBy = "another cluster with this id has replaced this one";
+
+// Takes the values of kHoldKindKey and kHoldKey, as a broker of any version returns them.
+HoldState parse_hold(std::string_view kind, std::string reason);
 
 // The next six are in the cluster's dynamic configuration. This one says that it has not started empty, or
 // that an operator has dealt with that.

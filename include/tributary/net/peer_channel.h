@@ -75,6 +75,8 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   bool was_refused() const { return was_refused_; }
   // Returns true if the last call failed because of a certificate or the login.
   bool was_denied() const { return was_denied_; }
+  // Returns true if the last call failed while the peer was checking the SASL credentials.
+  bool failed_authentication() const { return failed_authentication_; }
   // Returns how long the last response took, without the time to connect.
   Delays::Clock::duration round_trip() const { return round_trip_; }
 
@@ -129,6 +131,7 @@ class PeerChannel : public std::enable_shared_from_this<PeerChannel> {
   std::string fault_;
   bool was_refused_ = false;
   bool was_denied_ = false;
+  bool failed_authentication_ = false;
 };
 
 // The way to one kind of peer: this cluster's brokers, its controllers, or the source of a link.

@@ -45,6 +45,10 @@ Result<std::vector<ConfigEntries>> describe_configs(Session& session,
                                                     std::optional<int32_t> via = {});
 // Reads one value without reporting errors. It is empty if the broker does not return one.
 Result<std::string> read_config(Cluster& cluster, const ConfigResource& resource, const std::string& key);
+// The same for several values, in one request.
+Result<std::map<std::string, std::string>> read_config_values(Cluster& cluster,
+                                                              const ConfigResource& resource,
+                                                              const std::vector<std::string>& keys);
 
 enum class ConfigOperation : int8_t { kSet = 0, kDelete = 1, kAppend = 2, kSubtract = 3 };
 struct ConfigChange {

@@ -116,13 +116,18 @@ void describe_hold(const Hold& hold, const wire::DescribeConfigsRequest& message
   };
   const auto asked = std::ranges::find_if(message.resources, is_default_broker);
   const auto result = std::ranges::find_if(response.results, is_default_broker);
-  if (asked == message.resources.end() || result == response.results.end() || !asked->configuration_keys ||
-      std::ranges::count(*asked->configuration_keys, link::kHoldKey) == 0)
+  if (asked == message.resources.end() || result == response.results.end() || !asked->configuration_keys)
     return;
-  auto& entry = result->configs.emplace_back();
-  entry.name = link::kHoldKey;
-  entry.value = arena.keep(hold.reason());
-  entry.read_only = true;
+  const auto add = [&](std::string_view key, std::string value) {
+    if (std::ranges::count(*asked->configuration_keys, key) == 0) return;
+    auto& entry = result->configs.emplace_back();
+    entry.name = key;
+    entry.value = arena.keep(std::move(value));
+    entry.read_only = true;
+  };
+  const link::HoldState state = hold.state();
+  add(link::kHoldKey, state.reason);
+  add(link::kHoldKindKey, std::to_string(static_cast<int>(state.kind)));
 }
 
 wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeConfigsRequest& message) {

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kHoldRetry{2'000};
 constexpr std::string_view kWayOut = "'tributary archive resume' starts anew without them";
-constexpr const char* kReplaced = "cluster_replaced";
+constexpr const char* kClusterReplaced = "cluster_replaced";
 
 }  // namespace
 
@@ -24,7 +24,7 @@ HoldWatch::HoldWatch(ArchiveService& service)
       problem_(service.problems, ArchiveTrouble::kHold),
       job_(service.pool, [this] { run(); }) {
   const Lock lock(mutex_);
-  service.links.hold.set(reason());
+  service.links.hold.set(state());
 }
 
 void HoldWatch::follow(const control::Image& image) {
@@ -51,7 +51,7 @@ Status HoldWatch::allow_writes() {
   if (may_write_) return {};
   const Lock asking(asking_);
   Lock lock(mutex_);
-  const bool is_held = stored_ && !reason().empty();
+  const bool is_held = stored_ && state().kind != link::HoldKind::kNone;
   lock.unlock();
   if (!is_held && !may_write_) TRIBUTARY_TRY(ask_store());
   return may_write_ ? Status{} : fail(Errc::kBusy, "the cluster is held");
@@ -92,34 +92,43 @@ bool HoldWatch::is_of_lost_cluster() const {
   return stored_ && !stored_->lost_topic.empty() && !metadata_.has_ended_for(stored_->archive);
 }
 
-std::string HoldWatch::reason() const {
+link::HoldState HoldWatch::state() const {
+  using enum link::HoldKind;
   if (is_of_lost_cluster())
-    return fmt::format(
-        "this cluster has started empty, but the archive has topics of a lost cluster with its id, such as "
-        "{}. Links, uploads and hourly files wait: 'tributary platform recover' or 'tributary restore --all' "
-        "brings the records back, and {}",
-        stored_->lost_topic, kWayOut);
+    return {kStartedEmpty, fmt::format("this cluster has started empty, but the archive has topics of a lost "
+                                       "cluster with its id, such as "
+                                       "{}. Links, uploads and hourly files wait: 'tributary platform "
+                                       "recover' or 'tributary restore --all' "
+                                       "brings the records back, and {}",
+                                       stored_->lost_topic, kWayOut)};
   if (stored_ && stored_->highest_incarnation > metadata_.incarnation)
-    return std::string(link::kReplacedBy) +
-           ", as the archive shows. Links, uploads and "
-           "hourly files have stopped. Keep clients away from these brokers, save the records that only they "
-           "have, and stop them. If they are to be the real cluster again, run 'tributary archive resume'";
+    return {
+        kReplaced,
+        std::string(link::kReplacedBy) +
+            ", as the archive shows. Links, uploads and "
+            "hourly files have stopped. Keep clients away from these brokers, save the records that only "
+            "they "
+            "have, and stop them. If they are to be the real cluster again, run 'tributary archive resume'"};
   if (metadata_.is_ordered)
-    return "a recovery has begun in this cluster. Links, uploads and hourly files wait until 'tributary "
-           "platform recover' has ended; repeat it if it was interrupted, or give it up with 'tributary "
-           "archive resume'";
+    return {kRecovering,
+            "a recovery has begun in this cluster. Links, uploads and hourly files wait until 'tributary "
+            "platform recover' has ended; repeat it if it was interrupted, or give it up with 'tributary "
+            "archive resume'"};
   if (stored_ || metadata_.has_ended) return {};
-  return fmt::format(
-      "{}{} to tell whether it has records of a lost cluster with this id; 'tributary archive status' "
-      "shows why, and {}",
-      link::kUndecided, service_.store->name(), kWayOut);
+  return {
+      kUndecided,
+      fmt::format(
+          "{}{} to tell whether it has records of a lost cluster with this id; 'tributary archive status' "
+          "shows why, and {}",
+          link::kUndecided, service_.store->name(), kWayOut)};
 }
 
 void HoldWatch::announce() {
-  const std::string why = reason();
-  is_replaced_ = metadata_.has_ended && why.starts_with(link::kReplacedBy);
-  may_write_ = why.empty() && stored_ && stored_->highest_incarnation == metadata_.incarnation;
-  if (!service_.links.hold.set(why)) return;
+  const link::HoldState hold = state();
+  is_replaced_ = metadata_.has_ended && hold.kind == link::HoldKind::kReplaced;
+  may_write_ =
+      hold.kind == link::HoldKind::kNone && stored_ && stored_->highest_incarnation == metadata_.incarnation;
+  if (!service_.links.hold.set(hold)) return;
   net::post(node_.control, [&service = service_] { service.links.agents->plan_again(); });
   job_.run_now();
 }
@@ -137,13 +146,13 @@ void HoldWatch::run() {
 
 void HoldWatch::report() {
   Lock lock(mutex_);
-  const std::string why = reason();
+  const auto [kind, why] = state();
   const InMetadata own = metadata_;
   const std::string archive = stored_ ? stored_->archive : "";
   lock.unlock();
   if (own.is_lowered) write_metadata({{link::kIncarnationKey, own.incarnation}});
-  is_replaced_ ? node_.problems.raise({kReplaced, "", why}) : node_.problems.clear(kReplaced);
-  if (!why.empty() && !why.starts_with(link::kUndecided)) return problem_.raise(why);
+  is_replaced_ ? node_.problems.raise({kClusterReplaced, "", why}) : node_.problems.clear(kClusterReplaced);
+  if (kind != link::HoldKind::kNone && kind != link::HoldKind::kUndecided) return problem_.raise(why);
   if (!may_write_) return;
   if (problem_.is_raised()) {
     spdlog::info("the hold has ended: links, uploads and hourly files go on");

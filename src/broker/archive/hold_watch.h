@@ -43,7 +43,7 @@ class HoldWatch {
 
   void run();
   Status ask_store() REQUIRES(asking_);
-  std::string reason() const REQUIRES(mutex_);
+  link::HoldState state() const REQUIRES(mutex_);
   bool is_of_lost_cluster() const REQUIRES(mutex_);
   void announce() REQUIRES(mutex_);
   void report();

@@ -41,17 +41,11 @@ bool has_failed(PeerId, const ProbedPeer& peer) {
 }
 
 HealthProblem refusal_problem(NodeId self, PeerId id, const ProbedPeer& peer) {
-  const bool is_own_distrust = peer.cause.find("server's certificate") != std::string::npos;
-  const bool is_distrust =
-      is_own_distrust || peer.cause.find("the server does not trust") != std::string::npos;
-  const std::string own = fmt::format("node {}", raw(self));
-  const std::string other = id.is_seed() ? "a controller" : fmt::format("node {}", raw(id.node));
-  return {
-      std::string(kPeerConnection), fmt::format("{} {}", id.role(), raw(id.node)),
-      fmt::format(
-          "{} does not {} {}, so new connections to the {} fail: {}. Restart no node until that is mended",
-          is_own_distrust ? own : other, is_distrust ? "trust" : "admit", is_own_distrust ? other : own,
-          id.role(), peer.cause)};
+  const std::string other = id.is_seed() ? "a controller" : fmt::format("{} {}", id.role(), raw(id.node));
+  return {std::string(kPeerConnection), fmt::format("{} {}", id.role(), raw(id.node)),
+          fmt::format(
+              "node {} cannot open new connections to {}: {}. Do not restart any node until this is fixed",
+              raw(self), other, peer.cause)};
 }
 
 std::string cut_json(PeerId id, const Endpoint& address, std::string_view cause) {

@@ -136,6 +136,7 @@ void PeerProbes::take(PeerId id, const net::PeerChannel& channel, const wire::Ap
     const auto told = response != nullptr ? wire::find_own_tag(response->unknown_tags) : std::nullopt;
     peer.answer = read_probe_answer(as_text(told.value_or(ByteView()))).value_or(ProbeAnswer{});
     peer.cause = response != nullptr ? peer.answer.refusal : channel.fault();
+    peer.failed_authentication = response == nullptr && channel.failed_authentication();
     const bool is_unanswered = response == nullptr && !channel.was_denied();
     peer.outcome = peer.cause.empty() ? kAdmitted : is_unanswered ? kUnanswered : kRefused;
     peer.wants_probe = peer.wants_probe || response == nullptr;

@@ -39,6 +39,7 @@ struct ProbedPeer {
   Endpoint address;  // without a host if the peer lacks the listener
   Outcome outcome = Outcome::kUntried;
   std::string cause = {};  // if it was not admitted
+  bool failed_authentication = false;
   ProbeAnswer answer = {};
   int64_t tried_ms = 0;
   int64_t took_ms = 0;

@@ -63,7 +63,7 @@ void StartCheck::note_visitor(PeerId id, Visitor visitor) { judge(visitors_[id] 
 void StartCheck::judge(JudgedVisitor& visitor) const {
   const control::ImagePtr image = cluster_.metadata_source->follower().image();
   visitor.why_shut_out =
-      next_.values ? why_shut_out(visitor, *next_.values, image ? &image->rules() : nullptr) : "";
+      next_.values ? why_shut_out(visitor, *next_.values, image ? &image->rules() : nullptr) : StartFault{};
 }
 
 std::string StartCheck::identity_fault(const config::Values& next) const {
@@ -96,7 +96,7 @@ std::string StartCheck::role_fault(const config::Values& next) const {
 
 // A peer that does not answer says something about the files only if it answers the present credentials. Of
 // the seeds, one is enough.
-std::string StartCheck::rehearsal_fault() const {
+StartFault StartCheck::rehearsal_fault() const {
   using enum ProbedPeer::Outcome;
   const auto is_seed = [](const auto& peer) { return peer.first.is_seed(); };
   auto seeds = rehearsal_->peers() | std::views::filter(is_seed);
@@ -107,13 +107,15 @@ std::string StartCheck::rehearsal_fault() const {
     const auto now = running_.peers().find(id);
     const bool answers = now != running_.peers().end() && now->second.outcome == kAdmitted;
     if (peer.outcome == kRefused || (peer.outcome == kUnanswered && answers && !id.is_seed()))
-      return fmt::format("it could not work with {} {}: {}", id.role(),
-                         id.is_seed() ? peer.address.host : std::to_string(raw(id.node)), peer.cause);
+      return {fmt::format("it could not work with {} {}: {}", id.role(),
+                          id.is_seed() ? peer.address.host : std::to_string(raw(id.node)), peer.cause),
+              peer.failed_authentication};
     if (finds_none && answers && !id.is_broker)
-      return "no address in controller.quorum.bootstrap.servers leads to a controller: " +
-             seeds.front().second.cause;
+      return {"no address in controller.quorum.bootstrap.servers leads to a controller: " +
+                  seeds.front().second.cause,
+              seeds.front().second.failed_authentication};
   }
-  return "";
+  return {};
 }
 
 bool StartCheck::is_member(NodeId node) const {
@@ -122,12 +124,13 @@ bool StartCheck::is_member(NodeId node) const {
   return (broker && !broker->fenced) || running_.peers().contains({false, node});
 }
 
-std::string StartCheck::visitor_fault(const config::Values& next) const {
+StartFault StartCheck::visitor_fault(const config::Values& next) const {
   for (const auto& [id, visitor] : visitors_) {
-    if (!visitor.why_shut_out.empty() && is_member(id.node) && config::has_role(next, id.role()))
-      return fmt::format("it would shut out node {}: {}", raw(id.node), visitor.why_shut_out);
+    if (!visitor.why_shut_out.text.empty() && is_member(id.node) && config::has_role(next, id.role()))
+      return {fmt::format("it would shut out node {}: {}", raw(id.node), visitor.why_shut_out.text),
+              visitor.why_shut_out.is_of_credentials};
   }
-  return "";
+  return {};
 }
 
 // Another password is allowed: nodes that share one have to get it one after the other.
@@ -140,22 +143,21 @@ std::string StartCheck::lockout_by(const config::Values& reloaded) const {
   return "";
 }
 
-std::string StartCheck::find_fault() const {
-  if (!next_.values) return next_.fault;
-  std::string fault = identity_fault(*next_.values);
-  if (fault.empty()) fault = role_fault(*next_.values);
-  if (fault.empty()) fault = rehearsal_fault();
-  return fault.empty() ? visitor_fault(*next_.values) : fault;
+StartFault StartCheck::find_fault() const {
+  if (!next_.values) return {next_.fault};
+  StartFault fault{identity_fault(*next_.values)};
+  if (fault.text.empty()) fault = {role_fault(*next_.values)};
+  if (fault.text.empty()) fault = rehearsal_fault();
+  return fault.text.empty() ? visitor_fault(*next_.values) : fault;
 }
 
 void StartCheck::publish() {
   HealthProblems& problems = node_.problems;
-  const std::string fault = find_fault();
+  const StartFault found = find_fault();
+  const std::string& fault = found.text;
   has_fault_ = !fault.empty();
   if (is_settled()) problems.clear(kStartNotChecked, kLateCheck);
-  const bool is_of_login =
-      fault.find(" login") != std::string::npos || fault.find(" password") != std::string::npos;
-  const bool is_unsure = next_.is_unsure || (next_.values && next_.has_login_from_variable && is_of_login);
+  const bool is_unsure = next_.is_unsure || (next_.has_login_from_variable && found.is_of_credentials);
   if (has_fault_ && is_unsure) {
     problems.raise(
         {std::string(kStartNotChecked), "",

@@ -27,17 +27,17 @@ class StartCheck {
 
  private:
   struct JudgedVisitor : Visitor {
-    std::string why_shut_out = {};  // by the next start
+    StartFault why_shut_out = {};  // by the next start
   };
 
   void judge(JudgedVisitor& visitor) const;
   void take(NextStart next);
-  std::string find_fault() const;
+  StartFault find_fault() const;
   std::string identity_fault(const config::Values& next) const;
   std::string role_fault(const config::Values& next) const;
-  std::string rehearsal_fault() const;
+  StartFault rehearsal_fault() const;
   bool is_member(NodeId node) const;
-  std::string visitor_fault(const config::Values& next) const;
+  StartFault visitor_fault(const config::Values& next) const;
 
   ClusterService& cluster_;
   Node& node_ = cluster_.node;

@@ -16,8 +16,13 @@ struct Visitor {
   std::string subject;    // of its certificate, if it has one
 };
 
-// Says why a node that starts with `next` would shut the visitor out. Empty if it would not. Reads files.
-std::string why_shut_out(const Visitor& visitor, const config::Values& next, const security::Rules* rules);
+struct StartFault {
+  std::string text = {};  // empty if there is no fault
+  bool is_of_credentials = false;
+};
+
+// Says why a node that starts with `next` would shut the visitor out. Reads files.
+StartFault why_shut_out(const Visitor& visitor, const config::Values& next, const security::Rules* rules);
 // Returns whether it logs in by PLAIN as a user whom `next` lacks. Reads files.
 bool loses_its_user(const Visitor& visitor, const config::Values& next);
 

@@ -5,25 +5,27 @@
 #include <utility>
 
 #include "tributary/base/mutex.h"
+#include "tributary/link/hold.h"
 
 namespace tributary::broker {
 
 class Hold {
  public:
-  // Empty: it is not held.
-  std::string reason() const {
+  link::HoldState state() const {
     const Lock lock(mutex_);
-    return reason_;
+    return state_;
   }
+  // Empty: it is not held.
+  std::string reason() const { return state().reason; }
   // Returns whether that is news.
-  bool set(const std::string& reason) {
+  bool set(const link::HoldState& state) {
     const Lock lock(mutex_);
-    return std::exchange(reason_, reason) != reason;
+    return std::exchange(state_, state) != state;
   }
 
  private:
   mutable Mutex mutex_;
-  std::string reason_ GUARDED_BY(mutex_);
+  link::HoldState state_ GUARDED_BY(mutex_);
 };
 
 }  // namespace tributary::broker

@@ -64,7 +64,7 @@ void PeerChannel::begin() {
   if (busy_ || calls_.empty()) return;
   if (closed_) return fail_call("this node is stopping");
   busy_ = true;
-  was_denied_ = false;
+  was_denied_ = failed_authentication_ = false;
   const Call& call = calls_.front();
   set_deadline();
   if (connected_to_ == call.to) return send();
@@ -153,6 +153,7 @@ void PeerChannel::advance(Next then) {
   if (!wait) {
     was_refused_ = false;
     was_denied_ = wait.error().code == Errc::kDenied;
+    failed_authentication_ = channel->is_authenticating();
     return fail_call(wait.error().message);
   }
   // To give up a slow login would only make the peer compute it again.

@@ -9,8 +9,6 @@ namespace {
 
 void report(Reader& reader, const Cluster& cluster, const std::vector<TracedFile>& files,
             config::ConfigError error) {
-  if (error.text.starts_with("the environment variable"))
-    error.text += "; name it in secrets.variables, or give it a default: ${NAME:-VALUE}";
   std::string path;
   size_t line = 0;
   RE2::PartialMatch(error.where, R"(^([^:]+):(\d+))", &path, &line);

@@ -195,7 +195,10 @@ config::LoadResult load_files(const Cluster& cluster, const std::vector<TracedFi
   const auto environment = [&](const std::string& name) {
     return variables.contains(name) ? std::optional<std::string>("placeholder") : std::nullopt;
   };
-  return config::load(sources, {read_file, environment}, declarations);
+  config::Surroundings surroundings{read_file, environment};
+  surroundings.advice_on_unset_variable =
+      "; list it in secrets.variables, or give it a default: ${NAME:-VALUE}";
+  return config::load(sources, surroundings, declarations);
 }
 
 Result<link::LinkDefinition> link_in(const config::Values& values, const std::string& name) {

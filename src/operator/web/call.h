@@ -84,9 +84,11 @@ class Call {
 
   template <typename T>
   Call& take_as(std::string_view shape, const char* option, T& into, std::string_view flag) {
+    constexpr bool kIsList =
+        std::is_same_v<T, std::vector<std::string>> || std::is_same_v<T, std::vector<int32_t>>;
     const auto given = find(option);
     if (given && !convert(*given, into)) {
-      const bool is_repeated = given->is_text && given->value.size() > 1 && !shape.starts_with("a list");
+      const bool is_repeated = given->is_text && given->value.size() > 1 && !kIsList;
       return blame(is_repeated ? fmt::format("{} is given more than once; give it once", option)
                                : fmt::format("{}: wrong type; expected {}", option, shape));
     }

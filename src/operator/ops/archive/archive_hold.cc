@@ -10,8 +10,19 @@
 namespace tributary::ops {
 namespace {
 
-Result<std::string> read_reason_of_hold(Session& session) {
-  return read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, std::string(link::kHoldKey));
+Result<link::HoldState> read_hold_state(Session& session) {
+  const std::string reason(link::kHoldKey), kind(link::kHoldKindKey);
+  TRIBUTARY_ASSIGN(auto values, read_config_values(session.cluster(), {ConfigResource::Type::kBroker, ""},
+                                                   {reason, kind}));
+  return link::parse_hold(values[kind], values[reason]);
+}
+
+Result<link::HoldState> await_decided_hold(Session& session) {
+  for (const Deadline end = session.cluster().deadline();;) {
+    TRIBUTARY_ASSIGN(link::HoldState hold, read_hold_state(session));
+    if (hold.kind != link::HoldKind::kUndecided) return hold;
+    if (!Cluster::pause(end)) return fail(Errc::kBusy, hold.reason);
+  }
 }
 
 Result<std::string> read_highest_incarnation(Session& session) {
@@ -23,19 +34,16 @@ Result<std::string> read_highest_incarnation(Session& session) {
 }  // namespace
 
 Result<std::string> read_hold(Session& session) {
-  for (const Deadline end = session.cluster().deadline();;) {
-    TRIBUTARY_ASSIGN(std::string reason, read_reason_of_hold(session));
-    if (!reason.starts_with(link::kUndecided)) return reason;
-    if (!Cluster::pause(end)) return fail(Errc::kBusy, reason);
-  }
+  TRIBUTARY_ASSIGN(link::HoldState hold, await_decided_hold(session));
+  return std::move(hold.reason);
 }
 
 Result<bool> awaits_restore(Session& session) {
-  TRIBUTARY_ASSIGN(const std::string reason, read_hold(session));
-  if (reason.empty()) return false;
+  TRIBUTARY_ASSIGN(const link::HoldState hold, await_decided_hold(session));
+  if (hold.kind == link::HoldKind::kNone) return false;
   TRIBUTARY_ASSIGN(const auto settings, read_broker_defaults(session));
-  if (settings.contains(link::kNoHoldKey) && reason.starts_with(link::kReplacedBy))
-    return fail(Errc::kExists, "nothing is restored, because " + reason);
+  if (settings.contains(link::kNoHoldKey) && hold.kind == link::HoldKind::kReplaced)
+    return fail(Errc::kExists, "nothing is restored, because " + hold.reason);
   return true;
 }
 
@@ -49,8 +57,8 @@ Result<bool> end_hold(Session& session, bool dry_run) {
   std::vector<ConfigChange> changes{{ConfigOperation::kSet, std::string(link::kNoHoldKey), "true"},
                                     {ConfigOperation::kDelete, std::string(link::kOrderedHoldKey), {}},
                                     {ConfigOperation::kDelete, std::string(link::kCheckedArchivesKey), {}}};
-  TRIBUTARY_ASSIGN(const std::string reason, read_reason_of_hold(session));
-  if (!reason.starts_with(link::kUndecided)) {
+  TRIBUTARY_ASSIGN(const link::HoldState hold, read_hold_state(session));
+  if (hold.kind != link::HoldKind::kUndecided) {
     TRIBUTARY_ASSIGN(const std::string highest, read_highest_incarnation(session));
     changes.push_back({ConfigOperation::kSet, std::string(link::kIncarnationKey),
                        archive::next_incarnation(highest, Random::from_system().next())});
@@ -61,8 +69,8 @@ Result<bool> end_hold(Session& session, bool dry_run) {
 Json to_json(const ResumedArchive& resumed) { return {{"was_held", resumed.was_held}}; }
 
 Result<ResumedArchive> archive_resume(Session& session, const ArchiveResumeOptions& options) {
-  TRIBUTARY_ASSIGN(const std::string reason, read_reason_of_hold(session));
-  if (reason.empty()) return ResumedArchive{};
+  TRIBUTARY_ASSIGN(const link::HoldState hold, read_hold_state(session));
+  if (hold.kind == link::HoldKind::kNone) return ResumedArchive{};
   TRIBUTARY_ASSIGN(const bool has_ended, end_hold(session, options.dry_run));
   if (has_ended)
     session.report.note(fmt::format(

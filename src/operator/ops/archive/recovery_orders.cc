@@ -62,27 +62,26 @@ link::RecoveryOrder order_for(const OrdersNow& now, const RestoreOrder& order) {
 }
 
 // Compaction needs keys. Without it, retention would delete the old records.
-std::string way_out(const std::string& topic, const std::string& reason) {
-  if (reason.find("max.message.bytes") != std::string::npos)
-    return fmt::format("Raise it with 'tributary topic alter-config {}', and repeat the command", topic);
-  if (reason.find("has no key") == std::string::npos) return "Remove that cause, and repeat the command";
+std::string way_out(Session& session, const std::string& topic) {
+  const auto policy = read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, "cleanup.policy");
+  if (policy && policy->find("compact") == std::string::npos) return "Fix that, and repeat the command";
   return fmt::format(
-      "To keep all records, run 'tributary topic alter-config {} -s cleanup.policy=delete -s retention.ms=-1 "
-      "-s retention.bytes=-1', and repeat the command. Send the records without a key again with one, before "
-      "you turn compaction on again: it drops them",
+      "Fix that, and repeat the command. If compaction rejects records without a key, run 'tributary topic "
+      "alter-config {} -s cleanup.policy=delete -s retention.ms=-1 "
+      "-s retention.bytes=-1' to keep them. Produce them again with a key before you turn compaction back "
+      "on, because it drops them",
       topic);
 }
 
 // Returns why the topic cannot get further without an operator; empty if it can.
-std::string obstacle_of(const OrdersNow& now, const std::vector<LinkStatus>& links,
+std::string obstacle_of(Session& session, const OrdersNow& now, const std::vector<LinkStatus>& links,
                         const RestoreOrder& order) {
   if (!now.is_ordered(order.into))
     return "its restore was cancelled; delete the topic if it exists, and repeat the command";
   for (const LinkStatus& link : links) {
     const auto fault = std::ranges::find(link.topics, order.into, &LinkTopic::name);
     if (link.name == link::kArchiveLink && fault != link.topics.end())
-      return fmt::format("its producers still wait; {}. {}", fault->reason,
-                         way_out(order.into, fault->reason));
+      return fmt::format("its producers still wait; {}. {}", fault->reason, way_out(session, order.into));
   }
   const RestoreProgress progress = progress_of(links, {&order, 1});
   return progress.is_stuck
@@ -151,7 +150,7 @@ Result<std::set<std::string>> await_orders(Session& session, std::span<const Res
     for (const RestoreOrder& order : links ? orders : std::span<const RestoreOrder>{}) {
       if (now->is_restored(order.into) && !now->is_closed(order.into)) {
         ++open;
-      } else if (std::string why = obstacle_of(*now, *links, order); !why.empty()) {
+      } else if (std::string why = obstacle_of(session, *now, *links, order); !why.empty()) {
         obstacles.emplace(order.into, std::move(why));
       }
     }

@@ -37,6 +37,16 @@ struct Mirror {
   }
 };
 
+std::string why_not_moved(const Mirror& mirror, const Move& move) {
+  if (mirror.state() == "mirror")
+    return fmt::format(
+        "{} is an active mirror that is not paused, so there is nothing to resume; 'tributary link describe' "
+        "shows its partitions",
+        mirror.topic);
+  return fmt::format("{} is in state {}, but this command needs state {}", mirror.topic, mirror.state(),
+                     fmt::join(move.from, " or "));
+}
+
 // Reads the mirrors among the named topics, or among all topics.
 Result<std::vector<Mirror>> read_mirrors(Session& session, const LinkTopicsOptions& options) {
   std::vector<std::string> topics = options.topics;
@@ -74,8 +84,8 @@ Status resume_topics(Session& session, const LinkTopicsOptions& options) {
   }
   if (changes.empty()) return {};
   TRIBUTARY_TRY(change_records(session, options.name, changes, options.dry_run));
-  session.report.footnote(fmt::format("these topics were paused individually, and {} on, too: {}",
-                                      options.dry_run ? "would go" : "go", fmt::join(topics, " ")));
+  session.report.warn_last(fmt::format("these topics were paused individually, and {} on, too: {}",
+                                       options.dry_run ? "would go" : "go", fmt::join(topics, " ")));
   return {};
 }
 
@@ -125,10 +135,7 @@ Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOpti
   for (Mirror& mirror : mirrors) {
     const std::string state = mirror.state();
     if (std::ranges::find(move.from, state) == move.from.end()) {
-      if (!options.topics.empty())
-        return fail(Errc::kInvalidArgument,
-                    fmt::format("{} is {}; only a topic that is {} can become {}", mirror.topic, state,
-                                fmt::join(move.from, " or "), move.to));
+      if (!options.topics.empty()) return fail(Errc::kInvalidArgument, why_not_moved(mirror, move));
       continue;
     }
     mirror.record["state"] = move.to;
@@ -142,11 +149,11 @@ Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOpti
   const std::string open = aborts ? describe_open_transactions(session, done) : "";
   TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes, options.dry_run));
   if (!changed) return std::nullopt;
-  if (!open.empty()) session.report.note(open);
+  if (!open.empty()) session.report.warn(open);
   if (options.dry_run)
     session.report.footnote(fmt::format("{} mirror(s) would {}", changes.size(), move.effect));
   if (options.dry_run && move.to == kFailover.to)
-    session.report.footnote(describe_uncopied_records(session, options.name, done));
+    session.report.warn_last(describe_uncopied_records(session, options.name, done));
   return done;
 }
 
@@ -174,7 +181,7 @@ Result<std::optional<LinkChanges>> resume(Session& session, LinkTopicsOptions op
 Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopicsOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
   if (link.state != "running" && link.state != "degraded")
-    session.report.note(fmt::format("link {} is {}; promotion waits for the source, 'link failover' does not",
+    session.report.warn(fmt::format("link {} is {}; promotion waits for the source, 'link failover' does not",
                                     link.name, link.state));
   TRIBUTARY_ASSIGN(auto done, change(session, options, kPromote));
   if (!done) return done;

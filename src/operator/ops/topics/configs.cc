@@ -187,14 +187,24 @@ Result<std::vector<ConfigEntries>> describe_configs(Session& session,
 }
 
 Result<std::string> read_config(Cluster& cluster, const ConfigResource& resource, const std::string& key) {
+  TRIBUTARY_ASSIGN(auto values, read_config_values(cluster, resource, {key}));
+  return values.empty() ? std::string() : std::move(values.begin()->second);
+}
+
+Result<std::map<std::string, std::string>> read_config_values(Cluster& cluster,
+                                                              const ConfigResource& resource,
+                                                              const std::vector<std::string>& keys) {
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeConfigsResponse>(
-                                          node_for(resource), describe_request({resource}, {0}, {key})));
-  if (answer->results.empty()) return std::string();
+                                          node_for(resource), describe_request({resource}, {0}, keys)));
+  std::map<std::string, std::string> values;
+  if (answer->results.empty()) return values;
   const auto& result = answer->results.front();
   if (result.error_code == wire::ErrorCode::kTopicAuthorizationFailed ||
       result.error_code == wire::ErrorCode::kClusterAuthorizationFailed)
-    return fail(Errc::kDenied, fmt::format("cannot read {}: {}", key, describe(result.error_code, {})));
-  return std::string(result.configs.empty() ? "" : result.configs.front().value.value_or(""));
+    return fail(Errc::kDenied,
+                fmt::format("cannot read {}: {}", keys.front(), describe(result.error_code, {})));
+  for (const auto& entry : result.configs) values.emplace(entry.name, entry.value.value_or(""));
+  return values;
 }
 
 Result<ConfigChange> parse_assignment(std::string_view text, ConfigOperation operation) {

@@ -23,9 +23,10 @@ void trust_store_that_was_missed(Site& site) {
   closed.certify(1, {.authority = 1});
   WITHIN(kShowsWithin, closed.has_problem(3, "peer_connection"));
   EXPECT(closed.takes_writes(5 * kSecond));
-  says(closed.health(), 1, {"cluster: node 3 does not trust node 1"});
-  for (const int node : closed.nodes) says(closed.can_stop(node), 1, {"node 3 does not trust node 1"});
-  EXPECT(site.status(3) == 200 && has(site.readiness(3), "node 3 does not trust node 1"));
+  says(closed.health(), 1, {"node 3 cannot open new connections to", "is not trusted"});
+  for (const int node : closed.nodes)
+    says(closed.can_stop(node), 1, {"cannot open new connections", "trust"});
+  EXPECT(site.status(3) == 200 && has(site.readiness(3), "is not trusted"));
   says(closed.tool("broker can-stop 1 --no-start-check"), 0);
   says(closed.tool("broker can-stop 2 --no-start-check"), 1);
   closed.trust(3, {0, 1});
