@@ -138,8 +138,8 @@ class MirrorPartition final : public SourceTarget {
   std::optional<Search> search_;
   LeaderEpoch source_epoch_ = kNoLeaderEpoch;  // of the last record copied
   TruncationDetector truncation_;
-  std::optional<Offset>
-      shorter_end_;           // the lowest end below next() that was reported since the last comparison
+  // The lowest end below next() that the source has reported since the last comparison.
+  std::optional<Offset> shorter_end_;
   Offset skipped_until_ = 0;  // the end of the last hole in the source's archive
   Offset source_end_ = -1;
   Offset first_end_ = -1;  // of the source, when it was first reported

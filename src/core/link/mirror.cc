@@ -319,6 +319,7 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   const bool is_compared = theirs->base_offset() <= ours->last_offset() && theirs->record_count() > 0;
   if (auto why = is_compared ? std::nullopt : guard_.check(answer, ours->last_offset()))
     return begin_anew(answer, std::move(*why));
+  if (!is_compared && shorter_end_) return go_on_without_comparing();
   follow_deletions(answer);  // a fetch session omits the partition from now on, until it changes
   shorter_end_.reset();
   enter(MirrorState::kMirroring);

@@ -217,6 +217,22 @@ TEST_F(MirrorTest, SourceWasShorterAndHasDeletedTheBatchToCompare_Stops) {
   EXPECT_EQ(end(), 5);
 }
 
+TEST_F(MirrorTest, SourceWasShorterAndHasCompactedTheBatchToCompare_Stops) {
+  Source source, other;
+  for (int i = 0; i < 5; ++i) source.append();
+  for (int i = 0; i < 3; ++i) other.append();
+  catch_up(source);
+  restart();
+  ASSERT_EQ(catch_up(other).kind, Kind::kBackOff);
+  other.append({.value_size = 11});
+  const auto after_gap = make_batch({}, 7, LeaderEpoch{5});
+  ASSERT_TRUE(other.log().append_as_follower(after_gap));
+  ASSERT_TRUE(other.log().write_staged());
+  EXPECT_EQ(catch_up(other).kind, Kind::kStop);
+  EXPECT_TRUE(mirror_->has_diverged);
+  EXPECT_EQ(end(), 5);
+}
+
 // Without a batch of its own, the mirror knows no epoch that would reveal the truncation.
 TEST_F(MirrorTest, SourceWasShorterAndTheMirrorHasNoBatchToCompare_Stops) {
   Source source, other;
