@@ -2,7 +2,7 @@
 // LeaveGroup, KIP-345 static members, KIP-429 cooperative rebalancing), consumer groups (KIP-848), streams
 // groups (KIP-1071), share groups (KIP-932) and committed offsets. It is a state machine on that partition's
 // shard. It writes records through the Environment, and responses wait until their records are visible
-// (docs/architecture.md). It does no IO and has no clock of its own.
+// (docs/internals/coordinators.md). It does no IO and has no clock of its own.
 //
 // Groups are loaded from the view when they are first needed. Those without members and unfinished work are
 // evicted, the longest idle ones first. So memory is limited by `max_cached_offsets` and the last used group,
