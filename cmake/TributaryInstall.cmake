@@ -14,7 +14,7 @@ add_custom_command(
   DEPENDS tributary tributaryd ${CMAKE_SOURCE_DIR}/packaging/manual ${CMAKE_SOURCE_DIR}/packaging/tributaryd.h2m
   COMMENT "Writing manual pages and completions"
   VERBATIM)
-add_custom_target(installed DEPENDS ${scripts} ${pages})
+add_custom_target(installed COMMAND Python3::Interpreter ${CMAKE_SOURCE_DIR}/packaging/copy-docs ${made}/doc DEPENDS ${scripts} ${pages})
 
 install(TARGETS tributaryd tributary)
 install(FILES ${made}/tributary.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
@@ -22,9 +22,8 @@ install(FILES ${made}/tributaryd.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
 install(FILES ${made}/tributary.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME tributary)
 install(FILES ${made}/_tributary DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/site-functions)
 install(FILES ${made}/tributary.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
-install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY ${made}/doc/ DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES packaging/debian/copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(DIRECTORY config/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(CODE "set(unit \"${CMAKE_SOURCE_DIR}/docker/tributaryd.service\")")
 install(CODE [[
   file(READ "${unit}" text)
