@@ -24,7 +24,9 @@ CPP = (".cc", ".h")
 TEXT = CPP + (".py", ".md", ".yaml", ".yml", ".txt", ".cmake", ".sh", ".json", "")
 ASIO_ROOMS = {"admin", "net", "broker", "main"}
 CORE_ROOMS = {"wire", "security", "storage", "quorum", "replica", "control", "coordinator", "group", "txn", "link", "formats", "archive",
-              "reports", "declared", "telemetry", "placement"}
+              "reports", "declared", "telemetry", "placement", "share", "schema"}
+# All threads of a broker share these caches of schemas.
+CORE_WITH_LOCKS = {"include/tributary/schema/store.h", "include/tributary/schema/parse_cache.h"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]', re.M)
 ASIO = re.compile(r"^(boost/(asio|beast)|asio[./])")
 SLEEP = re.compile(r"\b(sleep_for|sleep_until|usleep|nanosleep|sleep)\s*\(")
@@ -127,7 +129,7 @@ def banned(path, code):
         rules.append((SLEEP, "sleeps"))
     if (room in CORE_ROOMS | {"config"}) or unit:
         rules.append((CLOCK, "reads a clock: time is handed in"))
-    if room in CORE_ROOMS:
+    if room in CORE_ROOMS and str(path) not in CORE_WITH_LOCKS:
         rules.append((THREAD, "threads and locks have no place in the core"))
     if room and path.name != "mutex.h":
         rules.append((RAW_LOCK, "the compiler cannot check it: use base/mutex.h"))
