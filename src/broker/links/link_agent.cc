@@ -85,8 +85,8 @@ LinkReport LinkAgent::report() const {
   if (speaks_) {
     report.refused.merge(coordinator_.refused());
     if (const auto& settings = coordinator_.refused_settings(); report.reason.empty() && !settings.empty())
-      report.reason = fmt::format("the settings of {} do not follow the source: {}", settings.begin()->first,
-                                  settings.begin()->second);
+      report.reason = fmt::format("the settings of {} cannot be synchronized with the source: {}",
+                                  settings.begin()->first, settings.begin()->second);
   }
   if (report.reason.empty() && !report.groups.reason.empty())
     report.reason = fmt::format("consumer group offsets are not copied: {}", report.groups.reason);
@@ -168,7 +168,7 @@ void LinkAgent::say_news(const link::Plan& plan) {
     }
   };
   say(plan.refused, refused_, "cannot copy ");
-  if (speaks_) say(plan.remarks, remarks_, "settings of ");
+  if (speaks_) say(plan.remarks, remarks_, "topic ");
   say(plan.deleted_sources, deleted_sources_, "");
   if (plan.warnings != warnings_)
     for (const std::string& warning : plan.warnings) spdlog::warn("link {}: {}", link_->name, warning);

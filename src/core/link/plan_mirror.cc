@@ -168,8 +168,8 @@ std::string Planner::why_deleted_mirror_waits(const MirrorTopic& record, const P
   if (starts && record.shifts.empty() && std::ranges::all_of(*starts, [](Offset one) { return one == 0; }))
     return {};
   return fmt::format(
-      "it was deleted, and the archive may have records that the source lacks. Run 'tributary restore {0}', "
-      "or copy it anew with 'tributary config unset --broker-defaults {1}{0}'",
+      "it was deleted, and the archive may have records that the source no longer has. Run 'tributary "
+      "restore {0}', or copy it again from the source with 'tributary config unset --broker-defaults {1}{0}'",
       planned.into, kMirrorConfigPrefix);
 }
 
@@ -216,7 +216,8 @@ void Planner::offer_return(const PlannedTopic& planned, const control::TopicImag
     record.predecessor = before->predecessor_of(topic.id);
     const bool is_copy_of_ours = std::ranges::count(planned.lineage, topic.id, &Ancestor::topic_id) > 0;
     if (before->link == link_.name && !is_copy_of_ours)
-      record.reason = "this link has promoted it; name it with --topic to give up its own records";
+      record.reason =
+          "this link has promoted it; specify it with --topic to discard the records that exist only here";
   }
   plan_.returns.emplace(topic.name, std::move(record));
 }
@@ -230,7 +231,7 @@ std::string Planner::fault_of(const MirrorTopic* record, const PlannedTopic& pla
   if (is_own && exists)
     return fmt::format("a topic of this name exists here and is not a mirror{}",
                        may_return ? fmt::format("; 'tributary link failback {} --dry-run' shows which of its "
-                                                "records it would lose by becoming one",
+                                                "records it would lose by becoming a mirror",
                                                 link_.name)
                                   : "");
   if (record == nullptr) return control::target_name_fault(planned.into).value_or("");
@@ -238,7 +239,7 @@ std::string Planner::fault_of(const MirrorTopic* record, const PlannedTopic& pla
   if (record->is_restoring()) return "waiting until it is restored from the archive";
   if (is_own)
     return fmt::format(
-        "link {} once promoted a topic of this name; to copy it again, run: tributary config unset "
+        "link {} previously promoted a topic of this name; to copy it again, run: tributary config unset "
         "--broker-defaults {}{}",
         record->link, kMirrorConfigPrefix, planned.into);
   if (!is_foreign && (has_left_its_source(record->state) || forks_of(*record, planned, 0))) return {};
@@ -246,7 +247,7 @@ std::string Planner::fault_of(const MirrorTopic* record, const PlannedTopic& pla
     return fmt::format("it is a mirror of {} and belongs to link {}", record->topic, record->link);
   if (!exists || !has_other_source(*record, planned)) return {};
   return fmt::format(
-      "the source's topic was deleted and created again (id {}, copied was {}); restore it there, or delete "
+      "the source topic was deleted and recreated (new ID {}, previous ID {}); restore it there, or delete "
       "the topic here to copy the new one",
       planned.there.id.to_string(), record->topic_id.to_string());
 }
@@ -255,9 +256,9 @@ std::string Planner::fault_of(const MirrorTopic* record, const PlannedTopic& pla
 void Planner::rejoin(const MirrorTopic& record, const PlannedTopic& planned,
                      const control::TopicImage& topic) {
   if (record.state == MirrorTopicState::kPromoting)
-    return refuse(planned.into,
-                  "the source's topic was replaced; 'link resume --topic' ends the promotion, "
-                  "and lets the mirror go on");
+    return refuse(
+        planned.into,
+        "the source topic was replaced; 'link resume --topic' cancels the promotion and resumes mirroring");
   if (record.state != MirrorTopicState::kMirror) return;
   MirrorTopic next = record_for(planned, record);
   next.state = MirrorTopicState::kRejoining;
@@ -305,6 +306,13 @@ void Planner::feed_mirror(const PlannedTopic& planned, const control::TopicImage
   if (topic.partitions.size() < there.partitions.size())
     plan_.partitions.emplace(planned.into, static_cast<int32_t>(there.partitions.size()));
   refuse_leaderless(topic);
+  if (!record.shifts.empty()) {
+    std::string& remark = plan_.remarks[planned.into];
+    remark += fmt::format(
+        "{}the mirror's offsets differ from the source's in {} of its partitions, because the source lost "
+        "records that had already been copied",
+        remark.empty() ? "" : "; ", record.shifts.size());
+  }
   if (topic.partitions.size() >= there.partitions.size()) note_fed(topic);
   const bool has_own_retention =
       record.has_own_retention || link_.flows[planned.flow].retention_ms || has_operators_retention(planned);

@@ -62,6 +62,7 @@ void mirror_goes_on_after_resume(Site& site) {
   EVENTUALLY(has(platform.run("status").errors, "link resume eu --topic eu.orders"));
   says(central.attempt("link resume eu"), 0, {"has lost from offset 10 on"});
   central.expect_records("eu.orders", Range{0, 50});
+  EVENTUALLY(has(central.tool("link describe eu"), "offsets differ from the source's"));
   says(platform.run("status", "--wait 1m"), 0);
   says(platform.run("verify", "--deep"), 0);
   expect_leftovers(platform);
@@ -109,7 +110,7 @@ void suspected_fork_loses_its_evidence(Site& site) {
   eu.produce("bids", Range{35, 45});
   os::heal_network();
   await_copies(platform);
-  says(platform.run("verify"), 1, {"the source deleted them before the link could read them"});
+  says(platform.run("verify"), 1, {"the source deleted these records before the link could read them"});
 }
 
 // The seed chooses which copy of the disks comes back, how much is written, and whether the link watches.
@@ -156,7 +157,7 @@ void verify_notices_a_rollback_before_the_link(Site& site) {
   for (const char* options : {"", "--deep"})
     EXPECT(count_of(platform.run("verify", options).errors, "ends at offset 5, but the link has read") == 2);
   for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{25, 40});
-  EXPECT(count_of(platform.run("verify").errors, "has other records than the link has read") == 2);
+  EXPECT(count_of(platform.run("verify").errors, "differ from those that the link has read") == 2);
   says(platform.run("leftovers", "eu"), 1, {"its link is paused"});
 }
 
