@@ -94,7 +94,7 @@ class Check {
     tell_metadata(metadata);
     if (config::is_cluster_controller(values_) && metadata.kraft_version == 0) {
       against_.push_back(
-          "the metadata log does not name its voters (kraft.version 0). While Apache Kafka still runs the "
+          "the metadata log does not list its voters (kraft.version 0). While Apache Kafka still runs the "
           "controllers, run kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature "
           "kraft.version=1");
     }
@@ -166,8 +166,8 @@ class Check {
     tell_compacted();
     line("groups", fmt::format("{}", groups_.groups()));
     if (!unfinished_.empty()) {
-      line("transactions",
-           fmt::format("open in {}: they go on, or are aborted at their timeout", names_text(unfinished_)));
+      line("transactions", fmt::format("open in {}: they continue, or are aborted when they time out",
+                                       names_text(unfinished_)));
     }
     if (deleted_ > 0)
       line("deleted", fmt::format("{} partitions of deleted topics will be removed", deleted_));

@@ -217,10 +217,10 @@ void Broker::watch_certificates(const std::shared_ptr<transport::ReloadableTls>&
 }
 
 void Broker::note_refused_reload() {
-  raise_warning(
-      kNotReloaded,
-      "the configuration is invalid, so the previous settings and users stay, and the next start would "
-      "fail; correct what this node's log names, and send SIGHUP again. A new variable needs a restart");
+  raise_warning(kNotReloaded,
+                "the configuration is invalid, so the previous settings and users stay in effect, and the "
+                "next start would fail; fix the errors in this node's log, and send SIGHUP again. A new "
+                "environment variable requires a restart");
 }
 
 void Broker::reload(const config::Values& loaded) {

@@ -20,8 +20,8 @@ class PortRights final : public schema::Rights {
   }
   std::string deny(schema::Right right, std::string_view subject) const override {
     return by_rules_ ? by_rules_->deny(right, subject)
-                     : "Changes need a login of schema.registry.users or admin.users.operate, or "
-                       "schema.registry.anonymous.role=operate";
+                     : "Changes require the credentials of a user in schema.registry.users or "
+                       "admin.users.operate, or the setting schema.registry.anonymous.role=operate";
   }
 
  private:

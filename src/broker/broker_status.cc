@@ -17,10 +17,10 @@ bool Broker::ready() const {
 }
 
 std::string Broker::why_not_serving() const {
-  if (!config::has_role(impl_->values, "broker")) return "this node is only a controller";
+  if (!config::has_role(impl_->values, "broker")) return "this node is a dedicated controller";
   if (state_ != BrokerState::kServing || impl_->services.coordinators.has_closed_view())
     return describe_state();
-  return alive() ? why_fenced(impl_->services.cluster) : "a thread does not answer";
+  return alive() ? why_fenced(impl_->services.cluster) : "a thread is unresponsive";
 }
 
 bool Broker::alive() const {
@@ -56,7 +56,7 @@ std::string Broker::describe_state() const {
       if (const std::string refusal = first_problem(impl_->node.problems, kPeerConnection); !refusal.empty())
         return "serving, but " + refusal;
       const bool has_lease = impl_->services.cluster.may_lead(impl_->node.clock.monotonic_ns());
-      return has_lease ? "serving" : "serving, but no controller answers: stop no other node";
+      return has_lease ? "serving" : "serving, but no controller responds: do not stop any other node";
     }
     case BrokerState::kStopping:
       return "stopping";

@@ -195,21 +195,21 @@ void show_network(MetricSink& sink, const Services& services) {
         "Connections closed because they were idle for connections.max.idle.ms.",
         [](Shard& shard) { return shard.net_probe().idle_closed.value(); });
   sink.gauge("tributary_network_active_threads",
-             "Threads that run shards. The others sleep until these are busy.", {},
+             "Network threads that are running shards. The other threads sleep until the load increases.", {},
              static_cast<double>(services.node.shard_threads->active()));
-  sink.counter("tributary_network_shard_moves_total", "Times that shards have moved to another thread.", {},
+  sink.counter("tributary_network_shard_moves_total",
+               "Number of times that a shard has moved to another thread.", {},
                static_cast<double>(services.node.shard_threads->moves()));
   sink.gauge("tributary_delay_seconds",
-             "The longest recent delay, up to 1, of a thread, or of a controller's answer. Timeouts between "
-             "nodes grow "
-             "by eight times as much.",
+             "Longest recent delay of a thread or of a controller's response, capped at 1 second. Timeouts "
+             "between nodes are extended by eight times this value.",
              {}, std::chrono::duration<double>(services.node.delays.worst()).count());
   sink.gauge("tributary_request_memory_bytes", "Memory held by requests in progress.", {},
              static_cast<double>(services.node.network.request_memory.used()));
   sink.gauge("tributary_request_memory_limit_bytes", "Limit on the memory held by requests in progress.", {},
              static_cast<double>(services.node.network.request_memory.limit()));
   sink.gauge("tributary_incoming_memory_bytes",
-             "Memory held by requests that have arrived in part or wait for the one before.", {},
+             "Memory held by requests that are partly received or are waiting for the previous request.", {},
              static_cast<double>(services.node.network.partial_frame_memory.used()));
   sink.gauge("tributary_answer_memory_bytes", "Memory held by responses that have not been sent yet.", {},
              static_cast<double>(services.node.network.response_memory.used()));
@@ -234,7 +234,7 @@ void show_storage(MetricSink& sink, const Services& services) {
                sum(services, [](Shard& shard) { return shard.probe().cold_reads.value(); }));
   const FilterProbe& filters = services.apis.fetch_sessions->filters();
   sink.counter("tributary_fetch_filter_scanned_bytes_total",
-               "Bytes that this broker filtered for links of other clusters.", {},
+               "Bytes that this broker read to evaluate the filters of other clusters' links.", {},
                static_cast<double>(filters.scanned_bytes.value()));
   sink.counter("tributary_fetch_filter_kept_bytes_total",
                "Bytes that remained after filtering for links of other clusters.", {},
@@ -332,8 +332,7 @@ void show_replication(MetricSink& sink, const Services& services, const ReplicaN
   gauge("kafka_server_replicamanager_leadercount", "Partitions that this broker leads.",
         static_cast<double>(numbers.leaders));
   gauge("kafka_server_replicamanager_underreplicatedpartitions",
-        "Partitions that this broker leads and that have replicas out of sync.",
-        static_cast<double>(numbers.under_replicated));
+        "Under-replicated partitions that this broker leads.", static_cast<double>(numbers.under_replicated));
   gauge("kafka_server_replicamanager_underminisrpartitioncount",
         "Partitions that this broker leads with fewer in-sync replicas than min.insync.replicas.",
         static_cast<double>(numbers.under_min_isr));
@@ -357,8 +356,8 @@ void show_replication(MetricSink& sink, const Services& services, const ReplicaN
           "Bytes of records fetched from leaders.", fetches.bytes);
   counter("kafka_server_brokertopicmetrics_replicationbytesout_total", "Bytes of records sent to followers.",
           probe.bytes_to_followers);
-  counter("tributary_refused_followers_total", "Partitions in fetches of followers that this broker refused.",
-          probe.refused_followers);
+  counter("tributary_refused_followers_total",
+          "Partitions that this broker rejected in fetch requests from followers.", probe.refused_followers);
   counter("tributary_replica_fetch_requests_total", "Fetch requests sent to leaders.", fetches.requests);
   counter("kafka_server_replicafetchermanager_failed_total", "Fetch requests to leaders that failed.",
           fetches.failures);
@@ -393,13 +392,13 @@ void show_quorum(MetricSink& sink, const QuorumProbe& probe, NodeId self) {
   const auto gauge = [&](std::string_view name, std::string_view help, const auto& value) {
     sink.gauge(name, help, {}, static_cast<double>(value.load()));
   };
-  gauge("kafka_server_raft_metrics_current_leader", "Node id of the active controller; -1 if there is none.",
+  gauge("kafka_server_raft_metrics_current_leader", "Node ID of the active controller; -1 if there is none.",
         probe.leader);
   gauge("kafka_server_raft_metrics_current_epoch", "Epoch of the metadata log.", probe.epoch);
-  gauge("kafka_server_raft_metrics_number_of_voters", "Controllers that vote.", probe.voters);
+  gauge("kafka_server_raft_metrics_number_of_voters", "Voters in the controller quorum.", probe.voters);
   gauge("kafka_server_raft_metrics_high_watermark", "Offset up to which the metadata log is committed.",
         probe.high_watermark);
-  gauge("kafka_server_raft_metrics_log_end_offset", "End of this node's copy of the metadata log.",
+  gauge("kafka_server_raft_metrics_log_end_offset", "End offset of this node's copy of the metadata log.",
         probe.end_offset);
 }
 
@@ -416,7 +415,7 @@ void show_node(MetricSink& sink, const Services& services) {
              services.controller.quorum_node != nullptr && services.controller.quorum_node->leads());
   if (services.node.is_single_node) return;
   const auto& endpoints = services.cluster.member->endpoints();
-  sink.gauge("tributary_node_is_broker", "0 on a node that is only a controller, else 1.", {},
+  sink.gauge("tributary_node_is_broker", "0 on a dedicated controller, otherwise 1.", {},
              std::ranges::count(endpoints, services.node.inter_broker_listener,
                                 &control::EndpointImage::listener) > 0);
   show_member(sink, *services.cluster.member);
@@ -448,7 +447,7 @@ void show_cluster(MetricSink& sink, const Services& services, const control::Ima
   gauge("tributary_unserved_transaction_partitions", "Always 0: this version coordinates transactions.", 0);
   gauge("kafka_server_replicamanager_partitioncount", "Partitions with a replica on this broker.",
         static_cast<double>(open_partitions));
-  gauge("tributary_incomplete_logs_at_start", "Logs that lacked records when this broker started.",
+  gauge("tributary_incomplete_logs_at_start", "Logs that were missing records when this broker started.",
         static_cast<double>(services.partitions.manager->incomplete_logs().count()));
   gauge("kafka_log_logmanager_offlinelogdirectorycount",
         "Log directories that are offline because of a disk error.",

@@ -56,7 +56,7 @@ class Rebuild {
     TRIBUTARY_TRY(tell_unknown_logs());
     if (remains_.voters.size() == 1 && remains_.voters[0].directory_id == directories_.metadata_id &&
         remains_.loss.empty()) {
-      line("result", "this node is the only voter already; start it");
+      line("result", "this node is already the only voter; start it");
       return {};
     }
     TRIBUTARY_TRY(check_stopped());
@@ -65,8 +65,9 @@ class Rebuild {
     if (!dry_run) store_.fs = disk_.get();
     TRIBUTARY_TRY(quorum::rebuild_quorum(store_, remains_, self, control::snapshot_source(*image)));
     line("result", dry_run ? "this node would become the only voter; nothing was changed"
-                           : "this node is the only voter now. Start it, and then all other nodes");
-    if (!dry_run) line("then", "when all brokers run, elect leaders: tributary topic elect --all --unclean");
+                           : "this node is now the only voter. Start it, and then start all other nodes");
+    if (!dry_run)
+      line("then", "when all brokers are running, elect leaders: tributary topic elect --all --unclean");
     return {};
   }
 
@@ -147,7 +148,7 @@ class Rebuild {
     context.run();
     if (running.empty()) return {};
     return fail(Errc::kInvalidArgument,
-                fmt::format("a controller runs at {}; stop all nodes of the cluster first",
+                fmt::format("a controller is running at {}; stop all nodes of the cluster first",
                             fmt::join(running, " and ")));
   }
 
@@ -155,8 +156,8 @@ class Rebuild {
   Result<quorum::Voter> own_voter() const {
     if (!config::is_cluster_controller(values_)) {
       return fail(Errc::kInvalidArgument,
-                  "this node is not a controller; give it process.roles=broker,controller, a listener "
-                  "for controllers and controller.quorum.bootstrap.servers");
+                  "this node is not a controller; set process.roles=broker,controller, a controller listener "
+                  "and controller.quorum.bootstrap.servers");
     }
     TRIBUTARY_ASSIGN(const config::Listeners listeners, config::resolve_listeners(values_));
     quorum::Voter self{directories_.node_id, directories_.metadata_id, {}};

@@ -154,11 +154,12 @@ constexpr auto kEarlier = std::to_array<Api>({
     handled<DescribeLogDirsRequest, &describe_log_dirs>(cluster(kDescribe)),
     row<SaslAuthenticateRequest>(&no_login_due, kNothing),
     forwarded(handled<CreatePartitionsRequest, &forward_create_partitions>(named("ALTER on topic"))),
-    for_tokens<CreateDelegationTokenRequest>(named("a login; for another owner CREATE_TOKENS on that user")),
-    for_tokens<RenewDelegationTokenRequest>(named("a login as owner or renewer")),
-    for_tokens<ExpireDelegationTokenRequest>(named("a login as owner or renewer")),
+    for_tokens<CreateDelegationTokenRequest>(
+        named("authentication; for another owner CREATE_TOKENS on that user")),
+    for_tokens<RenewDelegationTokenRequest>(named("authentication as owner or renewer")),
+    for_tokens<ExpireDelegationTokenRequest>(named("authentication as owner or renewer")),
     answered<DescribeDelegationTokenRequest, &describe_delegation_tokens>(
-        named("a login; for tokens of others DESCRIBE on token or DESCRIBE_TOKENS on user")),
+        named("authentication; for tokens of others DESCRIBE on token or DESCRIBE_TOKENS on user")),
     audited(handled<DeleteGroupsRequest, &delete_groups>(named("DELETE on group"))),
     forwarded<ElectLeadersRequest>(cluster(kAlter)),
     handled<IncrementalAlterConfigsRequest, &incremental_alter_configs>(

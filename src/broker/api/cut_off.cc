@@ -116,7 +116,9 @@ void relay_init_producer_id(RequestPtr request, Answer own) {
 void send_away(Request& request) {
   Shard& shard = request.shard();
   shard.schedule([&shard, connection = request.connection().shared_from_this()] {
-    shard.post([connection] { connection->close("other brokers may lead its partitions"); });
+    shard.post([connection] {
+      connection->close("this broker may no longer be the leader of the client's partitions");
+    });
   });
 }
 

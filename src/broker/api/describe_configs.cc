@@ -159,7 +159,7 @@ void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message)
   const std::string argument(asked->argument());
   if (asked->report->right(argument) == AclOperation::kAlter)
     AuditLog::note_changes(&request->caller(), request->client_id(),
-                           {"gave the archive the order " + security::shown(argument)});
+                           {"sent the archive command " + security::shown(argument)});
   // A question about the activity is too long to repeat in each entry.
   const std::string_view name = asked->report->name == reports::kActivity ? reports::kActivity : asked->key;
   Shard& here = request->shard();

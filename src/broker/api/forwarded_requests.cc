@@ -34,14 +34,14 @@ void restore_users(RequestPtr request, UsersRequest message, std::string cluster
   // The id becomes a part of an object's name, as a topic's name does.
   if (control::topic_name_fault(cluster_id))
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
-                        "This is not the id of a cluster.");
+                        "This is not a valid cluster ID.");
   if (!services.archive.archiver)
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
                         fmt::format("There is no archive; set {}.", config::kAnyArchiveStoreSetting));
   if (is_under_kafkas_controllers(request->shard()))
     return refuse_users(*request, message, wire::ErrorCode::kInvalidRequest,
-                        "Apache Kafka's controllers cannot take a user without its password. Create the user "
-                        "again with kafka-configs.sh.");
+                        "Apache Kafka's controllers cannot restore a user without its password. Create the "
+                        "user again with kafka-configs.sh.");
   services.archive.cache->run([&services, request = std::move(request), message = std::move(message),
                                cluster_id = std::move(cluster_id)]() mutable {
     auto refused =

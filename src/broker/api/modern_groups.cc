@@ -16,7 +16,7 @@ using wire::ErrorCode;
 bool admit_heartbeat(Request& request, GroupType type, std::string_view group) {
   if (const std::string why = why_protocol_is_off(request.shard(), type); !why.empty()) {
     // Java's clients show a message of their own.
-    request.shard().groups().report(fmt::format("refused a member of group {:?}: {}", group, why));
+    request.shard().groups().report(fmt::format("rejected a member of group {:?}: {}", group, why));
     request.refuse(ErrorCode::kUnsupportedVersion, why);
     return false;
   }
@@ -121,7 +121,8 @@ std::string why_protocol_is_off(Shard& shard, GroupType type) {
                                                     : control::kStreamsVersionFeature;
   if (control::level_of(*shard.image(), feature) > 0) return {};
   return fmt::format(
-      "The group protocol \"{}\" is off, because the cluster has {}=0. Run `tributary feature upgrade`{}.",
+      "The group protocol \"{}\" is disabled, because the cluster has {}=0. Run `tributary feature "
+      "upgrade`{}.",
       type_name(type), feature, type == GroupType::kShare ? "" : ", or set group.protocol=classic");
 }
 
@@ -201,7 +202,7 @@ void streams_topology_update(RequestPtr taken,
                              const wire::StreamsGroupTopologyDescriptionUpdateRequest& message) {
   const RequestPtr request = std::move(taken);
   if (admit_heartbeat(*request, GroupType::kStreams, message.group_id))
-    request->refuse(ErrorCode::kUnsupportedVersion, "This broker keeps no descriptions of topologies.");
+    request->refuse(ErrorCode::kUnsupportedVersion, "This broker does not store topology descriptions.");
 }
 
 void consumer_group_describe(RequestPtr request, const wire::ConsumerGroupDescribeRequest& message) {

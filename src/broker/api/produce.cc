@@ -67,7 +67,7 @@ std::optional<storage::AppendError> refuse_topic(const replica::Partition& parti
   if (partition.is_restoring) {  // producers try again
     return storage::AppendError{
         ErrorCode::kNotEnoughReplicas,
-        fmt::format("{} is being restored: clients can write when all records are there",
+        fmt::format("{} is being restored: clients can write when the restore has finished",
                     partition.name().topic),
         {}};
   }
@@ -94,7 +94,7 @@ std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::P
     return std::nullopt;
   return storage::AppendError{
       ErrorCode::kKafkaStorageError,
-      fmt::format("The disk of broker {} is full; it takes records again when there is space",
+      fmt::format("The disk of broker {} is full; writes are rejected until space is freed",
                   raw(owner.node().node_id)),
       {}};
 }

@@ -43,7 +43,7 @@ std::string protocol_docs_markdown() {
         "served from {}.",
         wire::api_name(api.key), api.advertised_min, api.min_version);
   }
-  text += "\n[differences.md](differences.md) lists the answers that differ from Kafka's.\n";
+  text += "\n[differences.md](differences.md) lists the responses that differ from Kafka's.\n";
   return text;
 }
 

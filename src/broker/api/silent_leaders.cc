@@ -62,8 +62,8 @@ void SilentLeaders::announce(NodeId lost, const control::Image& before) {
   notice->until_ns = now_ns + kNoticeLifeNs;
   notice_ = notice;
   spdlog::info(
-      "broker {} is silent: producers of its topics get NOT_LEADER_OR_FOLLOWER once, so that they ask for "
-      "the new leaders",
+      "broker {} is unresponsive: producers of its topics get NOT_LEADER_OR_FOLLOWER once, so that they "
+      "refresh their metadata",
       raw(lost));
   for (auto& shard : node_.shards) {
     shard->post([&shard = *shard, notice] {

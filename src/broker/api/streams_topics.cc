@@ -26,7 +26,7 @@ auto heartbeat_with(HeldHeartbeatPtr held, std::string fault) {
 }
 
 std::string first_creation_fault(const wire::CreateTopicsResponse* made) {
-  if (made == nullptr) return "the controller does not answer.";
+  if (made == nullptr) return "the controller is unresponsive.";
   for (const auto& topic : made->topics) {
     if (topic.error_code != wire::ErrorCode::kNone &&
         topic.error_code != wire::ErrorCode::kTopicAlreadyExists)

@@ -34,9 +34,10 @@ bool may_use(Request& request, std::string_view id) {
 void audit_abort(Shard& here, const RequestPtr& request, std::string_view id, ErrorCode error) {
   const bool is_sure = error == ErrorCode::kNone || error == ErrorCode::kConcurrentTransactions;
   here.submit(request->shard().index(), [request, id, is_sure](Shard&) {
-    AuditLog::note_changes(&request->caller(), request->client_id(),
-                           {fmt::format("{}aborted the open transaction of {} by taking over its id",
-                                        is_sure ? "" : "perhaps ", security::shown(id))});
+    AuditLog::note_changes(
+        &request->caller(), request->client_id(),
+        {fmt::format("{}aborted the open transaction of {} by taking over its transactional ID",
+                     is_sure ? "" : "perhaps ", security::shown(id))});
   });
 }
 

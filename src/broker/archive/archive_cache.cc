@@ -129,7 +129,7 @@ Result<std::shared_ptr<const ArchiveCache::Recorded>> ArchiveCache::recorded(con
 
 Error ArchiveCache::silence() const {
   const std::string delay = store_.delay();
-  return {Errc::kIo, delay.empty() ? "the store does not answer in time" : delay};
+  return {Errc::kIo, delay.empty() ? "the request to the object store timed out" : delay};
 }
 
 Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAddress& address,

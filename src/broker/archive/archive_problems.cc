@@ -70,7 +70,7 @@ ArchiveProblems::Key ArchiveProblems::raise(Key key, const std::string& text) {
   if (is_first)
     health_.raise(
         {health_kind(key.first), "",
-         fmt::format("the archive has a problem of the kind {}; 'tributary archive status' names it",
+         fmt::format("the archive has a problem of type {}; 'tributary archive status' shows the details",
                      name_of(key.first)),
          HealthProblem::Severity::kWarning});
   return key;

@@ -29,7 +29,7 @@ constexpr std::chrono::milliseconds kRepairWait{5'000};  // the comparison goes 
 Result<archive::PartitionAddress> address_in(const reports::Address& named) {
   if (named.topic_id.is_zero() || named.partition < 0 || named.topic.empty() ||
       named.topic.find('/') != std::string::npos)
-    return fail(Errc::kInvalidArgument, "the request names no partition");
+    return fail(Errc::kInvalidArgument, "the request does not specify a partition");
   return archive::PartitionAddress{named.cluster, named.topic, named.topic_id, named.partition};
 }
 
@@ -114,7 +114,7 @@ Result<Parts> tell_rows(ArchiveService& service, const std::string& question) {
   const reports::SomeRows asked = reports::kFileRows.read(question);
   if (!service.hourly_writer || !asked.key.starts_with(service.hourly_writer->target().folder) ||
       asked.size > 4 * kMostMemory)
-    return fail(Errc::kInvalidArgument, "the request names no hourly file");
+    return fail(Errc::kInvalidArgument, "the request does not specify an hourly file");
   TRIBUTARY_ASSIGN(const auto file, archive::get_in_ranges(*service.store, asked.key, asked.size));
   std::map<int32_t, std::pair<Offset, Offset>> spans;
   reports::FileRows rows;
@@ -148,13 +148,13 @@ Result<Parts> remake_files(ArchiveService& service, const std::string& question)
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
   if (!service.hourly_writer || address.cluster_id != service.node.cluster_id || asked.offset < 0 ||
       asked.offset > INT64_MAX / 2)
-    return fail(Errc::kInvalidArgument, "the request names no hourly files of this cluster");
+    return fail(Errc::kInvalidArgument, "the request does not specify hourly files of this cluster");
   TRIBUTARY_TRY(service.hold_watch->allow_writes());
   archive::HourlyPartition files(service.hourly_writer->target(), address);
   TRIBUTARY_ASSIGN(auto keys, files.remake(asked.offset, {asked.keys.begin(), asked.keys.end()}));
   reports::List<reports::RemadeFile> remade;
   for (std::string& key : keys) {
-    if (std::ranges::count(asked.keys, key) > 0) spdlog::warn("an operator has had {} written again", key);
+    if (std::ranges::count(asked.keys, key) > 0) spdlog::warn("rewrote {} at an operator's request", key);
     remade.items.push_back({std::move(key)});
   }
   return in_parts(std::move(remade));
@@ -197,10 +197,10 @@ Result<Parts> accept_gap(ArchiveService& service, const std::string& question) {
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
   const archive::OffsetRange gap{asked.from, asked.until};
   if (address.cluster_id != service.node.cluster_id || gap.from < 0 || gap.until <= gap.from)
-    return fail(Errc::kInvalidArgument, "the request names no gap in the archive of this cluster");
+    return fail(Errc::kInvalidArgument, "the request does not specify a gap in the archive of this cluster");
   TRIBUTARY_TRY(archive::accept_gap(*service.store, address, gap));
-  spdlog::warn("{}-{}: an operator has accepted that the archive lacks {}", address.topic, address.partition,
-               archive::to_string(gap));
+  spdlog::warn("{}-{}: an operator has accepted that the archive is missing {}", address.topic,
+               address.partition, archive::to_string(gap));
   return in_parts(reports::List<>{});
 }
 
@@ -208,9 +208,10 @@ Result<Parts> accept_compaction(ArchiveService& service, const std::string& ques
   const reports::Gap asked = reports::kAcceptCompaction.read(question);
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
   if (address.cluster_id != service.node.cluster_id || asked.from < 0)
-    return fail(Errc::kInvalidArgument, "the request names no offset in the archive of this cluster");
+    return fail(Errc::kInvalidArgument,
+                "the request does not specify an offset in the archive of this cluster");
   TRIBUTARY_TRY(archive::mark_compacted(*service.store, address, asked.from, true));
-  spdlog::warn("{}-{}: an operator has accepted that the archive may lack tombstones from offset {} on",
+  spdlog::warn("{}-{}: an operator has accepted that the archive may be missing tombstones from offset {} on",
                address.topic, address.partition, asked.from);
   return in_parts(reports::List<>{});
 }
@@ -230,12 +231,12 @@ Status check_object(ArchiveService& service, const reports::ObjectToRead& asked)
     return archive::check_settings(store, asked.key, !asked.key.starts_with(service.node.cluster_id + "/"));
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(asked.address));
   auto object = archive::SegmentObject::parse(*asked.name);
-  if (!object) return fail(Errc::kInvalidArgument, "the request names no object");
+  if (!object) return fail(Errc::kInvalidArgument, "the request does not specify an object");
   object->size = asked.size;
   object->has_txn_index = asked.has_txn_index == 1;
   Status checked = archive::check_records(store, address, *object);
   if (checked || checked.error().code != Errc::kCorruption) return checked;
-  checked.error().message += "; put back a good copy, or else delete it";
+  checked.error().message += "; restore an intact copy, or delete the object";
   if (address.cluster_id == service.node.cluster_id)
     service.damaged_objects->add(address, *object, checked.error().message);
   return checked;
@@ -245,7 +246,8 @@ Status check_object(ArchiveService& service, const reports::ObjectToRead& asked)
 void answer_read(Shard& shard, const std::string& question, const TakeParts& done) {
   const auto objects = reports::kReadObjects.read(question).objects;
   if (objects.empty() || objects.size() > kMostObjectsAsked)
-    return done(reports::as_fault(fmt::format("the request must name 1 to {} objects", kMostObjectsAsked)));
+    return done(
+        reports::as_fault(fmt::format("the request must specify 1 to {} objects", kMostObjectsAsked)));
   auto& service = shard.archive().service();
   const auto rows = std::make_shared<reports::List<reports::ReadObject>>();
   for (const reports::ObjectToRead& asked : objects) {

@@ -35,7 +35,7 @@ class SlowReport : public std::enable_shared_from_this<SlowReport> {
     const archive::ObjectStore& store = *shard_.archive().service().store;
     const std::string delay = store.delay();
     if (delay.empty()) return look_after(kStoreWaitStep);
-    answer(reports::as_fault(fmt::format("{} does not work: {}", store.name(), delay), true));
+    answer(reports::as_fault(fmt::format("{} is unavailable: {}", store.name(), delay), true));
   }
 
   Shard& shard_;

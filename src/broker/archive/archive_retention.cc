@@ -67,7 +67,8 @@ void ArchiveRetention::delete_old() {
   deleted_.add(expired.objects);
   if (expired.objects > 0)
     spdlog::info(
-        "deleted {} objects with {} bytes in the archive: they are older than tributary.archive.retention.ms",
+        "deleted {} objects with {} bytes from the archive: they are older than "
+        "tributary.archive.retention.ms",
         expired.objects, expired.bytes);
   if (!expired.fault) return problem_.clear();
   failures_.add();
@@ -90,7 +91,7 @@ Result<ExpiryRule> ArchiveRetention::rule_for_deleted(const std::string& topic, 
   const auto found = archive::read_topic(store, node_.cluster_id, topic, id);
   if (!found) return tl::unexpected<Error>(found.error());
   if (!found->damage.empty()) {  // the topic may have been compacted
-    spdlog::warn("the archive keeps all records of {}: {}", topic, found->damage);
+    spdlog::warn("archive retention is not applied to {}: {}", topic, found->damage);
     return kKeepDeleted;
   }
   const TimestampMs now = node_.clock.wall_ms();

@@ -39,11 +39,11 @@ TopicLags by_topic(const ArchiveService& service, const std::vector<ArchiveLag>&
 }
 
 std::string describe_lateness(const ArchiveService& service, const ArchiveLag& lag) {
-  std::string cause = "the store fails or is slow, or there is a backlog";
+  std::string cause = "the object store is failing or slow, or there is a backlog";
   if (lag.archived >= lag.stable_end) {
-    cause = fmt::format("they are behind a transaction that is open since offset {}", lag.stable_end);
+    cause = fmt::format("they are blocked by an open transaction that starts at offset {}", lag.stable_end);
   } else if (service.archiver->is_throttled()) {
-    cause = "remote.log.manager.copy.max.bytes.per.second holds them back";
+    cause = "remote.log.manager.copy.max.bytes.per.second throttles the upload";
   }
   return fmt::format("{}-{}: records have waited {} s for {}: {}", lag.topic, lag.partition, lag.ms / 1000,
                      service.store->name(), cause);
@@ -60,13 +60,13 @@ std::map<std::string_view, std::vector<std::string>> problems_of(const ArchiveSe
   const archive::ObjectStore& store = *service.store;
   if (const std::string delay = store.delay(); !delay.empty()) {
     kinds[kDelay].push_back(
-        fmt::format("a request to {} fails and is being repeated: {}", store.name(), delay));
+        fmt::format("a request to {} failed and is being retried: {}", store.name(), delay));
   } else if (!service.store_watch->has_checked()) {
     kinds[kDelay].push_back(fmt::format("{} has not answered its first check yet", store.name()));
   }
   if (const std::string delay = service.hourly_store ? service.hourly_store->delay() : ""; !delay.empty())
     kinds[kDelay].push_back(
-        fmt::format("a request to {} fails and is being repeated: {}", service.hourly_store->name(), delay));
+        fmt::format("a request to {} failed and is being retried: {}", service.hourly_store->name(), delay));
   for (const ArchiveLag& lag : lags) {
     if (is_late(service, lag)) kinds[kLate].push_back(describe_lateness(service, lag));
   }
@@ -81,8 +81,8 @@ std::vector<reports::ArchiveProblem> shown_problems(const ArchiveService& servic
     for (size_t i = 0; i < std::min(texts.size(), kShownOfKind); ++i)
       shown.push_back({std::string(kind), texts[i].substr(0, kShownOfProblem)});
     if (texts.size() > kShownOfKind)
-      shown.push_back({std::string(kind), fmt::format("and {} more problems of the kind {}",
-                                                      texts.size() - kShownOfKind, kind)});
+      shown.push_back({std::string(kind),
+                       fmt::format("and {} more problems of type {}", texts.size() - kShownOfKind, kind)});
   }
   return shown;
 }
@@ -91,10 +91,11 @@ void collect_problems(MetricSink& sink, const ArchiveService& service, const std
   const ArchiveProblems& problems = service.problems;
   const bool is_down = problems.has(ArchiveTrouble::kStore) || problems.has(ArchiveTrouble::kUpload) ||
                        problems.has(ArchiveTrouble::kSettings);
-  sink.gauge("tributary_archive_up", "1 if the store has passed its check, and no write to it keeps failing.",
-             {}, is_down ? 0 : 1);
+  sink.gauge("tributary_archive_up",
+             "1 if the object store has passed its check and no write to it is failing repeatedly.", {},
+             is_down ? 0 : 1);
   for (const auto& [kind, texts] : problems_of(service, lags))
-    sink.gauge("tributary_archive_problems", "What stops or delays the archive now.",
+    sink.gauge("tributary_archive_problems", "Current problems that stop or delay archiving.",
                {{"kind", std::string(kind)}}, static_cast<double>(texts.size()));
   sink.counter("tributary_archive_gap_offsets_total", "Offsets that readers did not find in the archive.", {},
                static_cast<double>(problems.gap_offsets()));
@@ -168,7 +169,7 @@ void collect_archive(MetricSink& sink, const ArchiveService& service, const std:
   count("kafka_server_brokertopicmetrics_remotedeleteerrors_total",
         "Attempts to delete old objects in the archive that failed.", service.retention->failures());
   const archive::Traffic traffic = service.store->traffic();
-  count("tributary_archive_requests_total", "Requests to the object store of every kind.", traffic.requests);
+  count("tributary_archive_requests_total", "Requests of all types to the object store.", traffic.requests);
   count("tributary_archive_request_errors_total", "Requests to the object store that failed.",
         traffic.failures);
   count("tributary_archive_sent_bytes_total", "Bytes sent to the object store.", traffic.sent_bytes);
@@ -190,18 +191,19 @@ void collect_archive(MetricSink& sink, const ArchiveService& service, const std:
         reads.requests.value());
   count("kafka_server_brokertopicmetrics_remotefetcherrors_total", "Reads from the archive that failed.",
         reads.errors.value());
-  sink.gauge("tributary_archive_cache_bytes", "Disk space taken by what was read from the archive.", {},
-             static_cast<double>(service.cache->size_bytes()));
+  sink.gauge("tributary_archive_cache_bytes", "Disk space used by the cache of data read from the archive.",
+             {}, static_cast<double>(service.cache->size_bytes()));
   // As long as it is not known how far the files are, they lack what came since the start.
   const TimestampMs begun = service.hourly_writer->begun(), now = service.node.clock.wall_ms();
   for (const auto& [topic, sums] : by_topic(service, lags)) {
     sink.gauge("kafka_server_brokertopicmetrics_remotecopylagbytes", "Bytes that are not in the archive yet.",
                {{"topic", topic}}, static_cast<double>(sums.lag_bytes));
-    sink.gauge("tributary_archive_lag_seconds", "How long the oldest records have waited for the archive.",
-               {{"topic", topic}}, sums.lag_seconds);
+    sink.gauge("tributary_archive_lag_seconds",
+               "How long the oldest unarchived records have been waiting for upload.", {{"topic", topic}},
+               sums.lag_seconds);
     if (sums.hourly_complete)
       sink.gauge("tributary_archive_hourly_lag_seconds",
-                 "Age of the oldest records that are not in hourly files.", {{"topic", topic}},
+                 "Age of the oldest records that are not in hourly files yet.", {{"topic", topic}},
                  static_cast<double>(now - std::max(*sums.hourly_complete, begun)) / 1000);
   }
 }

@@ -26,13 +26,13 @@ std::string describe_loss(const archive::PartitionAddress& address, const std::s
                           const std::vector<archive::OffsetRange>& gaps,
                           const std::vector<archive::SegmentObject>& too_small) {
   if (!too_small.empty())
-    return fmt::format("{}{} in {} is too small to have records; put back a good copy, or delete it",
-                       address.prefix(), too_small.front().name(), store);
+    return fmt::format(
+        "{}{} in {} is too small to contain records; restore an intact copy, or delete the object",
+        address.prefix(), too_small.front().name(), store);
   if (gaps.empty()) return {};
   return fmt::format(
-      "{}-{}: neither the log nor {} has {}{}. Put back the objects below {}, or run 'tributary archive "
-      "verify "
-      "{} --accept-gaps'",
+      "{}-{}: neither the log nor {} has {}{}. Restore the objects under {}, or run 'tributary archive "
+      "verify {} --accept-gaps'",
       address.topic, address.partition, store, archive::to_string(gaps.front()),
       gaps.size() > 1 ? fmt::format(" (and {} more gaps)", gaps.size() - 1) : "", address.prefix(),
       address.topic);
@@ -146,7 +146,7 @@ Status ArchiveVerifier::compare(const ArchiveLag& lag, const archive::SegmentLis
     if (led == nullptr) return false;
     const auto lost = led->upload().repair(found.gaps);
     for (const archive::OffsetRange& gap : archive::without(found.gaps, {lost.begin(), lost.end()}))
-      spdlog::warn("{}-{}: the archive lacks {}; they are uploaded again", lag.topic, lag.partition,
+      spdlog::warn("{}-{}: the archive is missing {}; uploading them again", lag.topic, lag.partition,
                    archive::to_string(gap));
     const std::string text = describe_loss(address, service_.store->name(), lost, found.too_small);
     if (text.empty() == led->gap_problem.is_raised()) service_.state->note_change();

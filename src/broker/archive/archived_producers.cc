@@ -21,12 +21,13 @@ void find_archived_producers(Shard& shard, const replica::Partition& partition, 
   const std::function take = [address, done, is_over](const Result<std::vector<uint8_t>>& found) {
     *is_over = true;
     if (!found)
-      spdlog::warn("{}-{}: this new replica starts without the producers that only the archive knows: {}",
-                   address.topic, address.partition, found.error().message);
+      spdlog::warn(
+          "{}-{}: this new replica starts without the producer state that exists only in the archive: {}",
+          address.topic, address.partition, found.error().message);
     done(found.value_or(std::vector<uint8_t>{}));
   };
   const auto once =
-      within(shard, kProducersTimeout, take, fail(Errc::kIo, "the store did not answer in time"));
+      within(shard, kProducersTimeout, take, fail(Errc::kIo, "the request to the object store timed out"));
   cache->run([&shard, cache, address, start, is_over, once] {
     if (*is_over) return;
     shard.post([once, found = archive::read_producers(cache->store(), address, start)] { once(found); });

@@ -181,8 +181,8 @@ void Archiver::note_failure(const ArchivePlace& place, const Error& error) {
   if (error.code != Errc::kOutOfRange && !service_.problems.has(ArchiveTrouble::kHold)) {
     with_partition(service_, place, [&](LedPartition& led) {
       const auto& name = led.partition().name();
-      led.upload_problem.raise(fmt::format("cannot archive {}-{}, trying again until it works: {}",
-                                           name.topic, name.partition, error.message));
+      led.upload_problem.raise(fmt::format("cannot archive {}-{}, will keep retrying: {}", name.topic,
+                                           name.partition, error.message));
     });
     failures_.add();
   }

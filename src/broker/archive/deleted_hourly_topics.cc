@@ -94,9 +94,9 @@ bool DeletedHourlyTopics::advance(Topic& topic) {
   if (done) {
     topic.problem.clear();
   } else {
-    topic.problem.raise(fmt::format(
-        "cannot complete the hourly files of the deleted topic {}, trying again until it works: {}",
-        topic.address.name, done.error().message));
+    topic.problem.raise(
+        fmt::format("cannot complete the hourly files of the deleted topic {}, will keep retrying: {}",
+                    topic.address.name, done.error().message));
   }
   return done.value_or(false);
 }

@@ -58,7 +58,7 @@ void DepartedTopics::run() {
   const Status marked = handled_ ? mark_newly_deleted(*image) : mark_all_deleted();
   if (marked) handled_ = image;
   report(mark_problem_, "mark deleted topics", marked);
-  report(purge_problem_, "carry out remote.log.delete.on.disable", purge_untiered(*image));
+  report(purge_problem_, "apply remote.log.delete.on.disable", purge_untiered(*image));
 }
 
 // ---- deleted topics

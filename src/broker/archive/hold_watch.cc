@@ -14,7 +14,7 @@ namespace tributary::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kHoldRetry{2'000};
-constexpr std::string_view kWayOut = "'tributary archive resume' starts anew without them";
+constexpr std::string_view kWayOut = "'tributary archive resume' continues without those records";
 constexpr const char* kClusterReplaced = "cluster_replaced";
 
 }  // namespace
@@ -54,7 +54,7 @@ Status HoldWatch::allow_writes() {
   const bool is_held = stored_ && state().kind != link::HoldKind::kNone;
   lock.unlock();
   if (!is_held && !may_write_) TRIBUTARY_TRY(ask_store());
-  return may_write_ ? Status{} : fail(Errc::kBusy, "the cluster is held");
+  return may_write_ ? Status{} : fail(Errc::kBusy, "the cluster is awaiting recovery");
 }
 
 // A lost topic counts until the metadata has the note, which any other broker writes that knows better. So it
@@ -95,32 +95,26 @@ bool HoldWatch::is_of_lost_cluster() const {
 link::HoldState HoldWatch::state() const {
   using enum link::HoldKind;
   if (is_of_lost_cluster())
-    return {kStartedEmpty, fmt::format("this cluster has started empty, but the archive has topics of a lost "
-                                       "cluster with its id, such as "
-                                       "{}. Links, uploads and hourly files wait: 'tributary platform "
-                                       "recover' or 'tributary restore --all' "
-                                       "brings the records back, and {}",
-                                       stored_->lost_topic, kWayOut)};
+    return {kStartedEmpty,
+            fmt::format("this cluster has started empty, but the archive has topics of a lost cluster with "
+                        "the same ID, such as {}. Links, uploads and hourly files are suspended: 'tributary "
+                        "platform recover' or 'tributary restore --all' restores the records, and {}",
+                        stored_->lost_topic, kWayOut)};
   if (stored_ && stored_->highest_incarnation > metadata_.incarnation)
-    return {
-        kReplaced,
-        std::string(link::kReplacedBy) +
-            ", as the archive shows. Links, uploads and "
-            "hourly files have stopped. Keep clients away from these brokers, save the records that only "
-            "they "
-            "have, and stop them. If they are to be the real cluster again, run 'tributary archive resume'"};
+    return {kReplaced,
+            std::string(link::kReplacedBy) +
+                ", as the archive shows. Links, uploads and hourly files have stopped. Keep clients away "
+                "from these brokers, save any records that exist only here, and stop the brokers. To make "
+                "this the active cluster again, run 'tributary archive resume'"};
   if (metadata_.is_ordered)
     return {kRecovering,
-            "a recovery has begun in this cluster. Links, uploads and hourly files wait until 'tributary "
-            "platform recover' has ended; repeat it if it was interrupted, or give it up with 'tributary "
-            "archive resume'"};
+            "a recovery is in progress in this cluster. Links, uploads and hourly files are suspended until "
+            "'tributary platform recover' has finished; run it again if it was interrupted, or abandon the "
+            "recovery with 'tributary archive resume'"};
   if (stored_ || metadata_.has_ended) return {};
-  return {
-      kUndecided,
-      fmt::format(
-          "{}{} to tell whether it has records of a lost cluster with this id; 'tributary archive status' "
-          "shows why, and {}",
-          link::kUndecided, service_.store->name(), kWayOut)};
+  return {kUndecided, fmt::format("{}{} to report whether it has records of a lost cluster with this ID; "
+                                  "'tributary archive status' shows why, and {}",
+                                  link::kUndecided, service_.store->name(), kWayOut)};
 }
 
 void HoldWatch::announce() {
@@ -155,7 +149,7 @@ void HoldWatch::report() {
   if (kind != link::HoldKind::kNone && kind != link::HoldKind::kUndecided) return problem_.raise(why);
   if (!may_write_) return;
   if (problem_.is_raised()) {
-    spdlog::info("the hold has ended: links, uploads and hourly files go on");
+    spdlog::info("the cluster is no longer awaiting recovery: links, uploads and hourly files resume");
     problem_.clear();
     service_.archiver->note_recovery();
     service_.state->note_urgent_change();

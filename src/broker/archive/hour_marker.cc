@@ -129,10 +129,10 @@ void HourMarker::watch_sources(Topic& topic, const archive::HourlyProgress& prog
   const TimestampMs usual_lag = std::max(service_.hourly_writer->target().grace_ms, patience_ms());
   if (!topic.marks.is_waiting(now) || progress.copied >= now - usual_lag) topic.fed = now;
   if (now <= topic.fed + patience_ms()) return topic.source_problem.clear();
-  topic.source_problem.raise(fmt::format(
-      "the hours of {} get no _SUCCESS while they wait for {}. If that source will not come back, "
-      "run 'tributary link waive' for its link",
-      topic.address.name, progress.waits_for));
+  topic.source_problem.raise(
+      fmt::format("the hourly files of {} get no _SUCCESS marker while they wait for {}. If that source is "
+                  "permanently lost, run 'tributary link waive' for its link",
+                  topic.address.name, progress.waits_for));
 }
 
 bool HourMarker::mark(Topic& topic, const Result<archive::HourlyProgress>& progress, TimestampMs now) {
@@ -141,7 +141,7 @@ bool HourMarker::mark(Topic& topic, const Result<archive::HourlyProgress>& progr
   if (progress) watch_sources(topic, *progress, now);
   if (!done && (progress || (topic.marks.is_waiting(now) && now > topic.surveyed + patience_ms()))) {
     topic.problem.raise(
-        fmt::format("cannot write _SUCCESS for the hours of {}, trying again until it works: {}",
+        fmt::format("cannot write _SUCCESS for the hourly files of {}, will keep retrying: {}",
                     topic.address.name, done.error().message));
   } else {
     topic.problem.clear();

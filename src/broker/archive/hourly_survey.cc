@@ -42,10 +42,10 @@ Result<HourlyProgress> progress_in(const TopicLags& report, const std::string& n
   const auto found = report.find(name);
   if (found == report.end() || !found->second.hourly_complete)
     return fail(Errc::kNotFound,
-                "it makes no hourly files of this topic; check its tributary.archive.hourly.topics");
+                "it does not write hourly files for this topic; check its tributary.archive.hourly.topics");
   const reports::ArchiveTopicLag& topic = found->second;
   if (topic.partitions != share.partitions || topic.index_sum != share.index_sum)
-    return fail(Errc::kNotFound, "it does not lead the partitions that the metadata gives it");
+    return fail(Errc::kNotFound, "it does not lead the partitions that the metadata assigns to it");
   return HourlyProgress{*topic.hourly_complete,
                         topic.archived_until,
                         topic.oldest_waiting,
@@ -137,7 +137,7 @@ Result<TopicLags> HourlySurvey::ask_broker(const control::Image& image, NodeId i
   const auto broker = image.find_broker(id);
   const control::EndpointImage* address =
       broker ? endpoint_on(*broker, node_.inter_broker_listener) : nullptr;
-  if (address == nullptr) return fail(Errc::kNotFound, "it has no listener for other brokers");
+  if (address == nullptr) return fail(Errc::kNotFound, "it has no inter-broker listener");
   const std::string name = std::to_string(raw(id));
   wire::DescribeConfigsRequest request;
   request.resources.push_back(
@@ -145,7 +145,7 @@ Result<TopicLags> HourlySurvey::ask_broker(const control::Image& image, NodeId i
   std::promise<Result<TopicLags>> answered;
   const auto take = [&](const net::PeerChannel& channel, const wire::DescribeConfigsResponse* response) {
     if (response == nullptr)
-      return answered.set_value(fail(Errc::kIo, "it does not answer: " + channel.fault()));
+      return answered.set_value(fail(Errc::kIo, "it is unresponsive: " + channel.fault()));
     TopicLags report;
     for (const auto& result : response->results)
       for (const auto& entry : result.configs) add_reported_topics(entry.value.value_or(""), report);

@@ -196,7 +196,7 @@ void HourlyWriter::take_turn() {
     term->problem.clear();
   } else {
     failures_.add();
-    term->problem.raise(fmt::format("cannot write the hourly files of {}-{}, trying again until it works: {}",
+    term->problem.raise(fmt::format("cannot write the hourly files of {}-{}, will keep retrying: {}",
                                     term->address.topic, term->address.partition,
                                     outcome.status.error().message));
   }

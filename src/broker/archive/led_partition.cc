@@ -146,8 +146,8 @@ void LedPartition::give_up_oldest() {
   if (!upload_.options().is_tiered) return;
   if (!std::exchange(is_over_limit_, true))
     spdlog::error(
-        "{}-{}: {} bytes wait for the archive, more than tributary.archive.max.waiting.bytes: retention may "
-        "delete the oldest ones now",
+        "{}-{}: {} bytes are waiting to be archived, more than tributary.archive.max.waiting.bytes: "
+        "retention may delete the oldest records before they are archived",
         partition_.name().topic, partition_.name().partition, upload_.waiting_bytes());
   allow_deletion();
 }

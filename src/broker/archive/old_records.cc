@@ -103,7 +103,8 @@ Result<OldRecords::OldLogPtr> OldRecords::old_log_of(const replica::Partition& p
 void OldRecords::with_old_log(
     const Key& key, const std::function<void(Result<const replica::Partition*>, const OldLogPtr&)>& use) {
   const replica::Partition* partition = shard_.find_partition(key.first, key.second);
-  if (partition == nullptr) return use(fail(Errc::kNotFound, "the partition has left this broker"), nullptr);
+  if (partition == nullptr)
+    return use(fail(Errc::kNotFound, "this broker no longer has the partition"), nullptr);
   const auto old = old_log_of(*partition, [this, key, use] { with_old_log(key, use); });
   if (!old) return use(tl::unexpected<Error>(old.error()), nullptr);
   if (*old) use(partition, *old);
@@ -277,7 +278,7 @@ Result<OldRecords::Read> OldRecords::plan_read(const replica::Partition& partiti
     if (const auto hole = old->hole_at(request.offset)) {
       if (hole->is_gap && doubt_listing(key_of(partition)))
         return old_log_of(partition, ready).map([](const OldLogPtr&) { return Read{}; });
-      if (hole->is_gap) report_gap(address_of(partition), hole->offsets, "so readers do not get them");
+      if (hole->is_gap) report_gap(address_of(partition), hole->offsets, "so consumers cannot read them");
       if (!consumer ||
           (hole->is_gap && gap_notices_.refuse(*consumer, key_of(partition), asked, *hole, shard_.now_ns())))
         return Read{.hole = hole};
@@ -340,7 +341,7 @@ void OldRecords::search(const replica::Partition& partition, const OldLogPtr& ol
     const Offset offset = found->offset >= 0 ? found->offset : old->end();
     const auto gap = std::ranges::find(old->gaps(), offset, &archive::OffsetRange::until);
     if (gap != old->gaps().end() && offset > first)
-      report_gap(address, *gap, "a search by time ends behind them");
+      report_gap(address, *gap, "so a search by timestamp returns an offset after them");
     done(found);
   };
   faults_.begin(address);

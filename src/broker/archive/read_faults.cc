@@ -63,7 +63,7 @@ void ReadFaults::stop() {
 
 Error ReadFaults::explain(const archive::PartitionAddress& address, const Error& cause) const {
   return {cause.code == Errc::kCorruption ? Errc::kCorruption : Errc::kIo,
-          fmt::format("cannot reach the old records of {}-{} in {}: {}", address.topic, address.partition,
+          fmt::format("cannot read the archived records of {}-{} in {}: {}", address.topic, address.partition,
                       shard_.archive().service().store->name(), cause.message)};
 }
 

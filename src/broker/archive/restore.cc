@@ -132,7 +132,7 @@ void Restore::report_gaps(const std::vector<archive::OffsetRange>& gaps) {
     if (gap.until <= partition_.log().end_offset() || (place != known.end() && *place == noted)) continue;
     known.insert(place, noted);
     shard_.archive().service().problems.note_gap(
-        source_, gap, fmt::format("so the restored topic {} lacks them", partition_.name().topic));
+        source_, gap, fmt::format("so the restored topic {} does not have them", partition_.name().topic));
   }
 }
 
@@ -140,8 +140,8 @@ void Restore::report_transactions(const archive::RestoreReader::Part& part) {
   for (const Offset first : part.in_doubt) {
     if (in_doubt_.size() == kMostInDoubt || !in_doubt_.insert(first).second) continue;
     spdlog::error(
-        "{}-{}: the archive lacks the end of the transaction that begins at offset {}, so it is restored as "
-        "aborted, although it may have been committed",
+        "{}-{}: the archive is missing the end of the transaction that begins at offset {}, so it is "
+        "restored as aborted, although it may have been committed",
         partition_.name().topic, partition_.name().partition, first);
   }
   progress_.notes.in_doubt.assign(in_doubt_.begin(), in_doubt_.end());
@@ -172,7 +172,7 @@ Status Restore::append(Found& found) {
 
 void Restore::report_fault(const Error& error) {
   progress_.notes.fault =
-      fmt::format("cannot restore {}-{} from {}, trying again until it works: {}", partition_.name().topic,
+      fmt::format("cannot restore {}-{} from {}, will keep retrying: {}", partition_.name().topic,
                   partition_.name().partition, shard_.archive().service().store->name(), error.message);
   progress_.notes.is_damaged = error.code == Errc::kCorruption;
   problem_.raise(progress_.notes.fault);

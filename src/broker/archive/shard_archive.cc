@@ -34,7 +34,8 @@ bool TopicChoice::set(std::string_view setting, std::string patterns) {
   if (compiled) {
     patterns_ = std::move(*compiled);
   } else {
-    spdlog::error("{}: {}; the topics stay as they were", setting, compiled.error().message);
+    spdlog::error("{}: {}; the previous selection of topics stays in effect", setting,
+                  compiled.error().message);
   }
   return compiled.has_value();
 }
@@ -293,8 +294,9 @@ void ShardArchive::skip_until(replica::Partition& partition, Offset offset) {
   if (led == nullptr) return partition.set_archived_end(offset);
   const Offset next = led->upload().next().value_or(offset);
   if (next < offset && !led->upload().options().is_tiered && !restores_.contains(key_of(partition)))
-    spdlog::warn("{}-{}: DeleteRecords removes {} before their upload, so the backup lacks them",
-                 partition.name().topic, partition.name().partition, archive::to_string({next, offset}));
+    spdlog::warn(
+        "{}-{}: DeleteRecords removes {} before they are uploaded, so the archive will not have them",
+        partition.name().topic, partition.name().partition, archive::to_string({next, offset}));
   led->upload().skip_until(offset);
 }
 

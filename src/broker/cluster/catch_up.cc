@@ -45,7 +45,7 @@ std::string CatchUp::missing() {
     return text.empty() ? refusal : fmt::format("{}. Also, {}", refusal, text);
   if (!text.empty()) return text;
   const control::ImagePtr image = current_image();
-  if (!image) return "a thread does not answer";
+  if (!image) return "a thread is unresponsive";
   text = missing_member(*image);
   const int64_t waited_ms = (node_.clock.monotonic_ns() - since_ns_) / 1'000'000;
   if (text.empty() && waited_ms < timeout_ms_)
@@ -63,7 +63,7 @@ std::string CatchUp::missing_member(const control::Image& image) const {
   if (const NodeId lost = control::broker_to_replace(image, node_.node_id); lost != kNoNode) {
     return fmt::format(
         "broker {0} is offline, and this new broker does not have its replicas. Start broker {0}, or wait "
-        "until this one has taken over (lost.broker.replacement.delay.ms), or run: tributary broker "
+        "until this broker has replaced it (lost.broker.replacement.delay.ms), or run: tributary broker "
         "replace {0} {1}",
         raw(lost), raw(node_.node_id));
   }

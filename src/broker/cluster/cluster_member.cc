@@ -158,7 +158,7 @@ Status ClusterMember::check_registration() {
   if (!self || life_.epoch() < 0) return {};
   const bool is_ours = self->incarnation == options_.life.incarnation;
   if (self->epoch > life_.epoch() && !is_ours)
-    return fail(Errc::kBusy, fmt::format("another process has registered as broker {}; stopping this one",
+    return fail(Errc::kBusy, fmt::format("another process has registered as broker {}; stopping this process",
                                          raw(options_.life.node)));
   // Below that metadata.version, the controllers do not store the directories.
   const bool nameless = is_ours && self->epoch == life_.epoch() && self->log_directories.empty();

@@ -154,13 +154,14 @@ void ClusterService::wait_until_reached() {
     const std::string why = why_unreached(*this);
     if (why.empty()) break;
     if (member->now_ms() - began_ms >= node.values->get_long(kReachTimeout)) {
-      spdlog::warn("{}; it starts anyway, because {} has passed", why, kReachTimeout);
+      spdlog::warn("{}; this broker starts anyway, because {} has expired", why, kReachTimeout);
       break;
     }
     if (!is_first) {
-      node.problems.raise({std::string(kUnreached), "",
-                           why + "; it leads nothing until they can. DNS may still have its old address; "
-                                 "if not, check advertised.listeners and the network"});
+      node.problems.raise(
+          {std::string(kUnreached), "",
+           why + "; this broker leads no partitions until they can connect. DNS may still have its old "
+                 "address; otherwise, check advertised.listeners and the network"});
     }
     Lock lock(mutex_);
     if (changed_.wait_for(lock, kReachPause, [this]() REQUIRES(mutex_) { return cancelled_ || ended_; }))

@@ -106,8 +106,8 @@ std::string why_unreached(ClusterService& cluster) {
   const std::set<int32_t> objectors = answer.get();
   const auto* own = own_peer_endpoint(cluster);
   if (objectors.empty() || own == nullptr) return "";
-  return fmt::format("these brokers cannot connect to this one at {}: {}", join_address(own->host, own->port),
-                     fmt::join(objectors, ", "));
+  return fmt::format("these brokers cannot connect to this broker at {}: {}",
+                     join_address(own->host, own->port), fmt::join(objectors, ", "));
 }
 
 void try_to_reach(ClusterService& cluster, std::string_view broker_id,

@@ -18,9 +18,10 @@ tl::unexpected<Error> wrong(std::string text) { return fail(Errc::kInvalidArgume
 // Adds the next step to what the file system says.
 Error with_next_step(Error error) {
   if (error.code == Errc::kBusy) {
-    error.message += "; stop the broker that runs on this directory, or give this one other log.dirs";
+    error.message += "; stop the broker that runs on this directory, or change log.dirs of this broker";
   } else if (error.code == Errc::kDenied) {
-    error.message += "; let this user write to the directory (chown), or correct log.dirs";
+    error.message +=
+        "; give the broker's user write permission on the directory (chown), or correct log.dirs";
   } else if (error.code == Errc::kIo) {
     error.message += "; check that the disk is mounted and works, or correct log.dirs";
   }
@@ -153,20 +154,20 @@ class Opener {
     const auto& identity = *directory.identity();
     if (identity.cluster_id.empty()) {
       return wrong(
-          fmt::format("{}/meta.properties has no cluster.id; add the line, with the id that the other "
+          fmt::format("{}/meta.properties has no cluster.id; add the line, with the ID that the other "
                       "directories or nodes have",
                       directory.path()));
     }
     if (!found_.cluster_id.empty() && found_.cluster_id != identity.cluster_id) {
       return wrong(
-          fmt::format("{} belongs to cluster {}, not {}; mount the right disk or correct cluster.id. To give "
-                      "up its records, empty the directory",
+          fmt::format("{} belongs to cluster {}, not {}; mount the right disk or correct cluster.id. To "
+                      "discard its records, empty the directory",
                       directory.path(), identity.cluster_id, found_.cluster_id));
     }
     if (raw(found_.node_id) >= 0 && found_.node_id != identity.node_id) {
       return wrong(
           fmt::format("{} belongs to node {}, but node.id is {}; mount the right disk or correct node.id. To "
-                      "give up its records, empty the directory",
+                      "discard its records, empty the directory",
                       directory.path(), raw(identity.node_id), raw(found_.node_id)));
     }
     found_.cluster_id = identity.cluster_id;
@@ -216,7 +217,7 @@ void close_metadata_to_others(const std::string& directory) {
   for (const storage::DirectoryEntry& entry : *entries) {
     if (!entry.name.starts_with(quorum::kMetadataDirectory) && entry.name != "bootstrap.checkpoint") continue;
     for (const std::string& fault : storage::close_to_others(directory + "/" + entry.name))
-      spdlog::warn("other users may read passwords in {}; give it to this user (chown)", fault);
+      spdlog::warn("other users may read passwords in {}; make the broker's user its owner (chown)", fault);
   }
 }
 

@@ -26,7 +26,7 @@ Status NodeListeners::fill_hosts(std::vector<config::Listener>& advertised) cons
     if (!config::is_reachable(values_, listener.host))
       return fail(
           Errc::kInvalidArgument,
-          fmt::format("set advertised.listeners: clients on other machines cannot reach this one as {}",
+          fmt::format("set advertised.listeners: clients on other machines cannot reach this broker at {}",
                       listener.host));
   }
   return {};

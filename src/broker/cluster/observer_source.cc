@@ -92,7 +92,7 @@ void ObserverSource::check_role() {
   const bool is_listed = std::ranges::find(voters, options_.self, &quorum::Voter::id) != voters.end();
   health_.set(QuorumHealth::Kind::kNoControllerRole,
               is_listed
-                  ? fmt::format("node {0} is listed as a voter, but cannot vote without the role controller. "
+                  ? fmt::format("node {0} is listed as a voter, but cannot vote without the controller role. "
                                 "Set process.roles=broker,controller, or run: tributary quorum remove {0}",
                                 raw(options_.self))
                   : "");

@@ -140,13 +140,12 @@ void PeerSurvey::report(const replica::Standing& standing) {
   std::string text;
   if (standing.fenced_at > member_.image()->offset() && !peers_.empty()) {
     text =
-        "this broker does not reach the active controller, which has fenced it; it sends its clients to the "
-        "other brokers; check the network between it and the controllers in both directions";
+        "this broker cannot reach the active controller and has been fenced, so it redirects its clients to "
+        "the other brokers; check the network between this broker and the controllers in both directions";
   } else if (!standing.silent.empty()) {
     text = fmt::format(
-        "this broker reaches no active controller, and these brokers do not answer: {}; start them if they "
-        "are down. If they run, "
-        "look at their logs and at the way to them",
+        "this broker cannot reach an active controller, and these brokers are unresponsive: {}; start them "
+        "if they are down. If they are running, check their logs and the network",
         fmt::join(node_numbers(standing.silent), ", "));
   }
   if (text.empty()) return node_.problems.clear(kCutOff);

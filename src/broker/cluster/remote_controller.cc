@@ -227,8 +227,9 @@ void RemoteController::answer(const std::shared_ptr<Forwarded>& forwarded,
   if (response != nullptr && (response->error_code == ErrorCode::kClusterAuthorizationFailed ||
                               response->error_code == ErrorCode::kPrincipalDeserializationFailure)) {
     return home.post([request] {
-      request->refuse(ErrorCode::kUnknownServerError,
-                      "The controller does not take this broker's word for its client.");
+      request->refuse(
+          ErrorCode::kUnknownServerError,
+          "The controller does not allow this broker to forward the request on behalf of its client.");
     });
   }
   if (response == nullptr || response->error_code != ErrorCode::kNone || !response->response_data) {

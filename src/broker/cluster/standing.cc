@@ -12,7 +12,8 @@
 namespace tributary::broker {
 namespace {
 
-constexpr const char* kFencedByController = "fenced: the controller lets other brokers lead";
+constexpr const char* kFencedByController =
+    "fenced: the controller does not allow this broker to lead partitions";
 
 }  // namespace
 
@@ -48,13 +49,12 @@ void find_stranded_replicas(const control::Image& image, NodeId self, HealthProb
   constexpr const char* kStranded = "stranded_replicas";
   const int64_t replicas = image.load(self).replicas;
   if (replicas == 0) return problems.clear(kStranded);
-  problems.raise(
-      {kStranded, "",
-       fmt::format("node {0} has {1} replica(s), but cannot serve them without the role broker. Set "
-                   "process.roles=broker,controller and restart it. To take the role away, first run: "
-                   "tributary broker decommission {0}",
-                   raw(self), replicas),
-       HealthProblem::Severity::kWarning});
+  problems.raise({kStranded, "",
+                  fmt::format("node {0} has {1} replica(s), but cannot serve them without the broker role. "
+                              "Set process.roles=broker,controller and restart it. To remove the role, first "
+                              "run: tributary broker decommission {0}",
+                              raw(self), replicas),
+                  HealthProblem::Severity::kWarning});
 }
 
 std::string why_fenced(ClusterService& cluster) {
@@ -64,7 +64,7 @@ std::string why_fenced(ClusterService& cluster) {
   auto image = answer->get_future();
   Shard& shard = *cluster.node.shards.front();
   shard.post([answer, &shard] { answer->set_value(shard.image()); });
-  if (image.wait_for(std::chrono::seconds(1)) != std::future_status::ready) return "a thread does not answer";
+  if (image.wait_for(std::chrono::seconds(1)) != std::future_status::ready) return "a thread is unresponsive";
   const auto own = image.get()->find_broker(cluster.node.node_id);
   return own && own->active() ? "" : kFencedByController;
 }

@@ -81,15 +81,14 @@ void AutoJoin::note_missing_voter(NodeId unheard) {
   missing_voter_.clear();
   if (unheard == kNoNode) return;
   missing_voter_ = fmt::format(
-      "this node has no vote, and voter {0} is silent. Start node {0}, or wait until this one takes its "
-      "place "
-      "(lost.broker.replacement.delay.ms), or run: tributary quorum remove {0}",
+      "this node is not a voter yet, and voter {0} is unresponsive. Start node {0}, or wait until this node "
+      "replaces it (lost.broker.replacement.delay.ms), or run: tributary quorum remove {0}",
       raw(unheard));
   step_.again_ms = std::min(step_.again_ms, now_ms_ + kPauseMs);
 }
 
 std::string AutoJoin::obstacle() const {
-  return told_.empty() ? "it asks for one now; stop no other controller meanwhile" : told_;
+  return told_.empty() ? "it is asking to join; do not stop any other controller until it has joined" : told_;
 }
 
 void AutoJoin::change_next() {
@@ -105,8 +104,9 @@ void AutoJoin::remove() {
   remove_.voter_directory_id = step_.old->replica_directory_id;
   channel_->call<wire::RemoveRaftVoterResponse>(
       leader_, remove_, kTimeoutMs, [this](const wire::RemoveRaftVoterResponse* response) {
-        finish(fmt::format("removed node {}, which is lost, from the controllers", remove_.voter_id),
-               fmt::format("cannot remove node {} from the controllers yet", remove_.voter_id), response);
+        finish(fmt::format("removed lost node {} from the controller quorum", remove_.voter_id),
+               fmt::format("cannot remove node {} from the controller quorum yet", remove_.voter_id),
+               response);
       });
 }
 
@@ -120,8 +120,8 @@ void AutoJoin::add() {
     add_.listeners.push_back({endpoint.name, endpoint.host, endpoint.port, {}});
   channel_->call<wire::AddRaftVoterResponse>(
       leader_, add_, kTimeoutMs + kPauseMs, [this](const wire::AddRaftVoterResponse* response) {
-        finish("this node has become one of the controllers",
-               "this node cannot become one of the controllers yet", response);
+        finish("this node has joined the controller quorum",
+               "this node cannot join the controller quorum yet", response);
       });
 }
 

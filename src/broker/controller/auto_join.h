@@ -58,7 +58,8 @@ class AutoJoin {
   int64_t now_ms_ = 0;
   int64_t next_ms_ = 0;
   bool asking_ = false;
-  std::string missing_voter_ = "this node has no vote, and does not know yet whether all voters run";
+  std::string missing_voter_ =
+      "this node is not a voter yet, and does not know whether all voters are running";
   std::string told_;  // the last line in the log
 };
 

@@ -160,7 +160,7 @@ void describe_acls(QuorumNode& node, const CallPtr& asked) {
   if (!node.access_control().authorizer) return refuse_disabled<wire::DescribeAclsRequest>(node, asked);
   if (!asked->image)
     return refuse(*asked, wire::ApiKey::kDescribeAcls,
-                  {ErrorCode::kNotController, "This node has not loaded the rules yet."});
+                  {ErrorCode::kNotController, "This node has not loaded the ACLs yet."});
   if (const auto message = decode<wire::DescribeAclsRequest>(asked))
     respond(*asked, control::describe_acls(*asked->image, *message, asked->arena));
 }
@@ -198,7 +198,7 @@ void describe_controllers(QuorumNode& node, const CallPtr& asked) {
     response.cluster_authorized_operations = asked->access.operations_on(AclResource::cluster());
   if (message->endpoint_type != kControllers) {
     response.error_code = ErrorCode::kMismatchedEndpointType;
-    response.error_message = "This is a controller. Ask a broker for the brokers.";
+    response.error_message = "This is a controller. Connect to a broker to list the brokers.";
   } else {
     for (const quorum::Voter& voter : facts.nodes) {
       if (voter.endpoints.empty()) continue;

@@ -70,7 +70,7 @@ std::optional<std::string> FoundingHost::describe() const {
   const Lock lock(mutex_);
   if (!denial_.empty()) return denial_;
   if (!waiting_) return std::nullopt;
-  return joining_.empty() ? "waiting for other nodes to form a cluster; the log names them" : joining_;
+  return joining_.empty() ? "waiting for other nodes to form a cluster; the log lists them" : joining_;
 }
 
 void FoundingHost::wait_for_founders() {
@@ -104,9 +104,9 @@ void FoundingHost::answer(const wire::FindFoundersRequest& request,
   Status taken = founding_->take(introduction_from(request, listener_name_));
   if (!knew_cluster && founding_->knows_cluster()) {
     spdlog::warn(
-        "broker {} looks here for the controllers of cluster {:.64}, so this node forms no new cluster. If "
-        "all "
-        "controllers have lost their disks, rebuild the quorum on a broker; see docs/operate/recovery.md",
+        "broker {} expects a controller of cluster {:.64} at this address, so this node does not form a new "
+        "cluster. If all controllers have lost their disks, rebuild the quorum on a broker; see "
+        "docs/operate/recovery.md",
         request.node_id, request.cluster_id.value_or(""));
   }
   const quorum::Introduction own = founding_->introduce();
@@ -126,7 +126,7 @@ FoundingHost::SeedPtr FoundingHost::make_seed(const Endpoint& endpoint) {
             ? "To join its controllers, remove controller.quorum.voters from the configuration and format "
               "the directory with kafka-storage.sh format --no-initial-controllers"
             : "To join it, set cluster.id and node.id, or format the log directory with them";
-    settle(fail(Errc::kUnsupported, fmt::format("{} belongs to an existing cluster of Apache Kafka. {}",
+    settle(fail(Errc::kUnsupported, fmt::format("{} belongs to an existing Apache Kafka cluster. {}",
                                                 join_address(endpoint.host, endpoint.port), advice)));
   });
   return seed;

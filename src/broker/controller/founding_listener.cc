@@ -88,7 +88,7 @@ bool FoundingListener::may_found(const security::Principal& principal) const {
 void FoundingListener::dispatch(std::shared_ptr<net::Connection> connection, uint64_t sequence,
                                 ByteView frame, const net::BufferPtr&, net::MemoryShare) {
   if (frame.size() < 8 || frame.size() > kLargestFoundersFrame)
-    return connection->close("it is no request of a founder");
+    return connection->close("the request has an invalid size for a node that is forming a cluster");
   wire::Reader in(frame);
   wire::RequestHeader header;
   const auto key = static_cast<wire::ApiKey>(load_be<int16_t>(frame.data()));
@@ -101,9 +101,9 @@ void FoundingListener::dispatch(std::shared_ptr<net::Connection> connection, uin
                                         wire::SaslAuthenticateRequest, wire::FindFoundersRequest>(header));
   if (key != wire::ApiKey::kFindFounders) return connection->close("this node has no cluster yet");
   if (const auto& principal = connection->caller().principal; !may_found(principal))
-    return connection->refuse_login(
-        fmt::format("nodes log in as {:?}, which is not in super.users; only super users can form a cluster",
-                    std::string_view(principal.text).substr(0, 200)));
+    return connection->refuse_login(fmt::format(
+        "nodes authenticate as {:?}, which is not in super.users; only super users can form a cluster",
+        std::string_view(principal.text).substr(0, 200)));
   const ByteView body = frame.last(in.remaining());
   net::post(host_loop_, [this, weak = std::weak_ptr(connection), sequence, header,
                          body = std::vector(body.begin(), body.end())] {

@@ -76,7 +76,7 @@ JoinPlan::Step JoinPlan::replace_own_disk(const std::vector<Voter>& voters, cons
   // A rival is seen only if the leader is asked while it runs.
   Step step{.again_ms = has_met_rival_ ? due : std::min(due, now_ms + kGoneFromAddressMs / 4)};
   if (has_met_rival_)
-    step.note = fmt::format("another node with the node.id {} is one of the controllers", old.replica_id);
+    step.note = fmt::format("another node with node.id {} is already a voter", old.replica_id);
   return step;
 }
 

@@ -24,11 +24,12 @@ VoterFate fate_of(const quorum::Voter& voter, const std::vector<PeerAnswer>& ans
 std::string describe_fate(const quorum::Voter& voter, VoterFate fate) {
   const int32_t id = raw(voter.id);
   if (fate == VoterFate::kShortLog)
-    return fmt::format("voter {} has lost records of the metadata log, or runs on a copy", id);
+    return fmt::format("voter {} has lost records of the metadata log, or is running on a copy of its data",
+                       id);
   if (fate == VoterFate::kNewDisk)
-    return fmt::format("voter {} has lost its disk and runs on an empty one", id);
-  if (voter.endpoints.empty()) return fmt::format("voter {} does not answer", id);
-  return fmt::format("voter {} does not answer at {}", id,
+    return fmt::format("voter {} has lost its disk and is running on an empty disk", id);
+  if (voter.endpoints.empty()) return fmt::format("voter {} is unresponsive", id);
+  return fmt::format("voter {} is unresponsive at {}", id,
                      join_address(voter.endpoints[0].host, voter.endpoints[0].port));
 }
 
@@ -41,9 +42,9 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
       if (!answer.lost_majority.empty()) return {true, answer.lost_majority};
     }
     return {false,
-            "this node has no metadata yet, and follows no active controller; start the other controllers, "
-            "and check that none of them has the node.id of this one. If all have lost their disks, rebuild "
-            "the quorum on a broker; see docs/operate/recovery.md"};
+            "this node has no metadata yet, and has not found an active controller; start the other "
+            "controllers, and check that none of them has the same node.id as this node. If all controllers "
+            "have lost their disks, rebuild the quorum on a broker; see docs/operate/recovery.md"};
   }
   std::vector<std::string> causes;
   size_t lost = 0;
@@ -63,14 +64,14 @@ MajorityVerdict judge_majority(const std::vector<quorum::Voter>& voters,
   }
   if (causes.empty()) {
     return {false,
-            "there is no active controller, although all voters answer; look for delays and for full or slow "
-            "disks in their "
-            "logs, and check the network between them"};
+            "there is no active controller, although all voters respond; look for delays and for full or "
+            "slow disks in their logs, and check the network between them"};
   }
-  return {false,
-          fmt::format("there is no active controller: {}. Start the voters that do not answer; if they "
-                      "are gone for good, or if all run and this lasts, see docs/operate/recovery.md",
-                      fmt::join(causes, ", "))};
+  return {
+      false,
+      fmt::format("there is no active controller: {}. Start the unresponsive voters; if they are permanently "
+                  "lost, or if all are running and this persists, see docs/operate/recovery.md",
+                  fmt::join(causes, ", "))};
 }
 
 }  // namespace tributary::broker

@@ -14,7 +14,7 @@ Item& add_throttled(std::vector<Item>& items, std::string_view topic) {
   Item& item = items.emplace_back();
   item.name = topic;
   item.error_code = wire::ErrorCode::kThrottlingQuotaExceeded;
-  item.error_message = "The quota controller_mutation_rate is used up; try again later.";
+  item.error_message = "The controller_mutation_rate quota is exceeded; try again later.";
   return item;
 }
 

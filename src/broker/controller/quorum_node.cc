@@ -203,8 +203,8 @@ void QuorumNode::report_vote() {
   const bool should_vote = !was_voter_ && (raft_->voter_count() < options_.voters ||
                                            std::ranges::any_of(raft_->voters(), is_own_seat));
   health_.set(QuorumHealth::Kind::kNoVote,
-              should_vote ? fmt::format("node {} has no vote among the controllers yet: {}", raw(self.id),
-                                        auto_join_.obstacle())
+              should_vote ? fmt::format("node {} is not a voter in the controller quorum yet: {}",
+                                        raw(self.id), auto_join_.obstacle())
                           : "");
   health_.set(QuorumHealth::Kind::kSilentVoter, was_voter_ ? "" : auto_join_.missing_voter());
 }

@@ -64,7 +64,7 @@ Status VoterWatch::check_original(const std::vector<PeerAnswer>& answers) const 
   return fail(Errc::kUnsupported,
               fmt::format("another process runs as controller {} at {}, with the same directory id: {} is a "
                           "copy of its data. To add this machine to the cluster, empty its data directories "
-                          "and give it another node.id, or none",
+                          "and change or remove its node.id",
                           raw(other.id), join_address(other.endpoints[0].host, other.endpoints[0].port),
                           self_.store.log_dir));
 }
@@ -73,15 +73,13 @@ void VoterWatch::look(const quorum::RaftNode& raft, int64_t now_ms) {
   using Kind = QuorumHealth::Kind;
   const quorum::VoterStatus status = raft.status();
   health_.set(Kind::kShortLog, describe_log(status, self_.store.log_dir));
-  health_.set(
-      Kind::kSlowDisk,
-      status.slow_sync_ms == 0
-          ? ""
-          : fmt::format("the disk of the metadata log in {} is slow: a sync took {} ms. Elections and "
-                        "changes of metadata take longer; check the disk and the CPU limits, or set "
-                        "metadata.log.dir to "
-                        "a disk of its own",
-                        self_.store.log_dir, status.slow_sync_ms));
+  health_.set(Kind::kSlowDisk,
+              status.slow_sync_ms == 0
+                  ? ""
+                  : fmt::format("the disk of the metadata log in {} is slow: a sync took {} ms. Elections "
+                                "and metadata changes take longer; check the disk and the CPU limits, or set "
+                                "metadata.log.dir to a dedicated disk",
+                                self_.store.log_dir, status.slow_sync_ms));
   if (!status.hears_leader) return look_for_leader(raft, status, now_ms);
   surveyed_ms_.reset();
   report({});

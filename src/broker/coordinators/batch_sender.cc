@@ -56,7 +56,7 @@ Status BatchSender::choose_version(Lane& lane) const {
   if (theirs == apis.end() || theirs->second.max < protocol_.min_version ||
       theirs->second.min > protocol_.max_version)
     return fail(Errc::kUnsupported,
-                "it serves no version of it that this broker sends; upgrade the older one");
+                "the two brokers have no version of this API in common; upgrade the older broker");
   lane.version = std::min(protocol_.max_version, theirs->second.max);
   return {};
 }

@@ -27,7 +27,7 @@ int16_t CoordinatorTopic::replicas() const {
   const std::string factor = setting("replication.factor");
   const config::Values& values = *node_.values;
   if (!node_.is_single_node || values.is_set(factor)) return static_cast<int16_t>(values.get_int(factor));
-  spdlog::info("{} gets one replica, because this node is a cluster of its own and {} is not set",
+  spdlog::info("{} gets one replica, because this node is a single-node cluster and {} is not set",
                kind_.topic, factor);
   return 1;
 }

@@ -49,7 +49,7 @@ void show_view(MetricSink& sink, const SharedView& shared) {
              static_cast<double>(view->unflushed_bytes()));
   count("view_flushes_total", "Flushes of the view to disk.", shared.flushes);
   count("view_flush_failures_total", "Failed flushes of the view.", shared.failed_flushes);
-  count("view_replacements_total", "Views rebuilt because they were damaged.", shared.replacements);
+  count("view_replacements_total", "Views rebuilt because they were corrupt.", shared.replacements);
 }
 
 }  // namespace

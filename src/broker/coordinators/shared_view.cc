@@ -43,19 +43,18 @@ Status SharedView::check_directory() const {
   std::filesystem::create_directories(directory_, error);
   if (!error && ::access(directory_.c_str(), W_OK | X_OK) != 0) error = {errno, std::generic_category()};
   if (!error) return {};
-  return tributary::fail(
-      Errc::kInvalidArgument,
-      fmt::format("cannot write to {}, where {}s are cached: {}; set state.dir to a directory that this "
-                  "user may write to",
-                  directory_, kind_.subject, error.message()));
+  return tributary::fail(Errc::kInvalidArgument,
+                         fmt::format("cannot write to {}, where {}s are cached: {}; set state.dir to a "
+                                     "directory that the broker can write to",
+                                     directory_, kind_.subject, error.message()));
 }
 
 Status SharedView::give_up() const {
   std::error_code error;
   std::filesystem::create_directory(directory_of(keep_last(directory_) + 1), error);
   if (!error) return {};
-  return tributary::fail(Errc::kIo, fmt::format("cannot begin a new cache of {}s in {}: {}; free some "
-                                                "space there, or set state.dir to another directory",
+  return tributary::fail(Errc::kIo, fmt::format("cannot create a new cache of {}s in {}: {}; free some space "
+                                                "there, or set state.dir to another directory",
                                                 kind_.subject, directory_, error.message()));
 }
 
@@ -114,7 +113,7 @@ bool SharedView::note_applied(const coordinator::View& view) {
 
 void SharedView::note_failure(const Error& error) {
   if (error.code != Errc::kCorruption || damaged_.exchange(true)) return;
-  spdlog::error("the {} view in {} is damaged, rebuilding it: {}", kind_.name, directory_, error.message);
+  spdlog::error("the {} view in {} is corrupt, rebuilding it: {}", kind_.name, directory_, error.message);
   changed_.store(true);
   flush_soon();
 }

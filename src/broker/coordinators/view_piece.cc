@@ -57,7 +57,7 @@ Status ViewPiece::apply_read(SharedView& keeper, coordinator::View& view, const 
   const std::unique_ptr<uint8_t[]> buffer(new uint8_t[size]);
   TRIBUTARY_ASSIGN(const auto outcome, read->execute({buffer.get(), size}, storage::ReadMode::kBlocking));
   if (needs_all_records && replica::first_missing_offset({buffer.get(), outcome.bytes}, range.from))
-    return fail(Errc::kOutOfRange, "compaction has removed records that it lacks");
+    return fail(Errc::kOutOfRange, "compaction has removed records that it has not applied");
   const auto changes = view.begin(place.partition);
   ReplayCount replayed;
   TRIBUTARY_ASSIGN(auto position, replay({buffer.get(), outcome.bytes}, range, *changes, replayed));

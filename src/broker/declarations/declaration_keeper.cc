@@ -29,7 +29,8 @@ void DeclarationKeeper::start(DeclarationsPtr declarations, control::ImagePtr im
   if (!config::has_role(*node_.values, "broker")) {
     if (declarations->size() > 0)
       spdlog::info(
-          "this node is only a controller: topics, users, acls and quotas count in the brokers' files");
+          "this node is a dedicated controller and ignores topics, users, acls and quotas; declare them in "
+          "the brokers' configuration files");
     return;
   }
   const Inputs inputs{std::move(declarations), std::move(image), node_.values};
@@ -186,8 +187,8 @@ bool DeclarationKeeper::keep_marks(const control::Image& image) {
     auto outcomes = send(call);
     if (outcomes && !(*outcomes)[""].is_done())
       node_.problems.raise({kUnrecorded, "",
-                            "the cluster cannot record which declarations exist, so a restart would create "
-                            "deleted ones again: " +
+                            "the cluster cannot record which declarations exist, so a restart would recreate "
+                            "those that were deleted: " +
                                 (*outcomes)[""].text(),
                             HealthProblem::Severity::kWarning});
     if (!outcomes || !(*outcomes)[""].is_done()) return back_off(), false;
@@ -230,7 +231,7 @@ Result<declared::Outcomes> DeclarationKeeper::send(declared::AnyCall& call) {
             [this, &call] { std::visit([this](auto& one) { this->ask_controller(one); }, call); });
   Lock lock(mutex_);
   changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || answer_.has_value(); });
-  if (stopping_) return fail(Errc::kCancelled, "the broker stops");
+  if (stopping_) return fail(Errc::kCancelled, "the broker is stopping");
   return *std::exchange(answer_, std::nullopt);
 }
 

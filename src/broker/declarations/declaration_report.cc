@@ -44,7 +44,7 @@ void DeclarationReport::update(size_t declarations, const declared::Plan& plan, 
     if (one.step != Step::kCreate) {
       (one.step == Step::kWait ? blocked : differing).push_back(described(advice_for(one)));
     } else if (const auto refusal = refusals.find(one.title()); refusal != refusals.end()) {
-      blocked.push_back(described("the controller refuses it: " + refusal->second));
+      blocked.push_back(described("the controller rejects it: " + refusal->second));
     } else {
       pending.push_back(one.title());
     }
@@ -56,11 +56,10 @@ void DeclarationReport::update(size_t declarations, const declared::Plan& plan, 
   // In this order the node never looks healthy between two states that are not.
   constexpr const char* kPending = "declarations_pending";
   if (!pending.empty())
-    problems_.raise(
-        {kPending, "",
-         fmt::format("{} declarations do not exist yet, such as {}; topics wait up to 10 s for further "
-                     "brokers and racks",
-                     pending.size(), pending.back())});
+    problems_.raise({kPending, "",
+                     fmt::format("{} declarations do not exist yet, such as {}; topics wait up to 10 s for "
+                                 "more brokers and racks to join",
+                                 pending.size(), pending.back())});
   raise_first(problems_, "declaration_blocked", is_new_ ? Severity::kUnhealthy : Severity::kWarning, blocked);
   raise_first(problems_, "declaration_differs", Severity::kWarning, differing);
   if (pending.empty()) problems_.clear(kPending);
@@ -68,12 +67,12 @@ void DeclarationReport::update(size_t declarations, const declared::Plan& plan, 
 
 void DeclarationReport::show(MetricSink& sink) const {
   sink.gauge("tributary_declarations",
-             "Topics, users, access rules and quotas that this broker's files declare.", {},
+             "Topics, users, ACLs and quotas declared in this broker's configuration files.", {},
              static_cast<double>(declarations_));
   sink.gauge("tributary_declarations_missing", "Declarations that have not been created yet.", {},
              static_cast<double>(missing_));
   sink.gauge("tributary_declarations_differing",
-             "Differences from the declarations that are left to an operator.", {},
+             "Differences between the declarations and the cluster that an operator must resolve.", {},
              static_cast<double>(differing_));
 }
 

@@ -185,23 +185,24 @@ void GroupLag::show(MetricSink& sink) const {
              static_cast<double>(report->incomplete));
   for (const auto& [group, topic, row] : report->rows) {
     const Labels labels = {{"consumergroup", group}, {"topic", topic}};
-    sink.gauge(
-        "tributary_consumergroup_lag_unknown_partitions",
-        "Partitions that the lag leaves out: their leader has not answered, or the offset is beyond the end.",
-        labels, static_cast<double>(row.unknown));
+    sink.gauge("tributary_consumergroup_lag_unknown_partitions",
+               "Partitions excluded from the lag because their leader has not responded or the committed "
+               "offset is after the log end.",
+               labels, static_cast<double>(row.unknown));
     const int64_t deleted = row.deleted - row.doubtful;
     if (deleted > 0 || row.unknown == 0)
-      sink.gauge(
-          "tributary_consumergroup_deleted_unread_offsets",
-          "Offsets that were deleted before the group has read them. They count until it commits again.",
-          labels, static_cast<double>(deleted));
+      sink.gauge("tributary_consumergroup_deleted_unread_offsets",
+                 "Offsets that were deleted before the group read them. They are counted until the group "
+                 "commits again.",
+                 labels, static_cast<double>(deleted));
     if (row.records == 0 && row.unknown > 0) continue;
     sink.gauge("kafka_consumergroup_lag_sum",
-               "Offsets from the first record that the group has not read to the end, over all partitions.",
+               "Consumer lag in offsets, from the group's first unread record to the end of the log, summed "
+               "over all partitions.",
                labels, static_cast<double>(row.records));
     if (row.ms == 0 && row.records > 0) continue;
     sink.gauge("tributary_consumergroup_lag_seconds",
-               "Time since the oldest record arrived that the group has not read.", labels,
+               "Consumer lag in seconds: time since the group's oldest unread record arrived.", labels,
                static_cast<double>(row.ms) / 1e3);
   }
 }

@@ -52,7 +52,7 @@ void show_modern(MetricSink& sink, const GroupService& service, group::GroupType
         sum(service, [&](ShardGroups& groups) { return groups.coordinators().of(type).groups[i].value(); }));
   }
   sink.counter(
-      prefix + "_rebalance_count", "New epochs of groups of this protocol.", {},
+      prefix + "_rebalance_count", "Group epoch increases in groups of this protocol.", {},
       sum(service, [&](ShardGroups& groups) { return groups.coordinators().of(type).rebalances.value(); }));
 }
 

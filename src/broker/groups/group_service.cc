@@ -23,7 +23,7 @@ GroupService::GroupService(PartitionService& logs, Coordinators& coordinators)
     const std::string session = fmt::format("group.{}.session.timeout.ms", type);
     const std::string heartbeat = fmt::format("group.{}.heartbeat.interval.ms", type);
     if (node.values->get_int(session) <= node.values->get_int(heartbeat))
-      spdlog::warn("{} is not above {}, so members will be removed between their heartbeats", session,
+      spdlog::warn("{} is not greater than {}, so members will be removed between their heartbeats", session,
                    heartbeat);
   }
 }

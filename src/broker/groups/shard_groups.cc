@@ -15,7 +15,7 @@ std::vector<std::string> assignors_of(const config::Values& values) {
     } else if (plain == "range" || plain == "RangeAssignor") {
       known.emplace_back("range");
     } else {
-      spdlog::warn("group.consumer.assignors: {} is left out; this broker has uniform and range", name);
+      spdlog::warn("group.consumer.assignors: {} is ignored; this broker supports uniform and range", name);
     }
   }
   return known.empty() ? group::CoordinatorConfig().assignors : known;

@@ -167,7 +167,7 @@ std::vector<std::string> NodeChecks::cuts_of(const Round& round) const {
     } else if (peer.outcome == ProbeOutcome::kUnanswered) {
       cuts.push_back(cut_json(id, peer.address, peer.cause));
     } else if (peer.outcome == ProbeOutcome::kUntried) {
-      cuts.push_back(cut_json(id, peer.address, "a new connection has got no answer yet"));
+      cuts.push_back(cut_json(id, peer.address, "a new connection has not received a response yet"));
     }
   }
   return cuts;
@@ -230,7 +230,7 @@ std::string NodeChecks::answer(std::string_view question, const security::Caller
              ->decide(image ? &image->rules() : nullptr, caller, security::AclOperation::kClusterAction,
                       security::AclResource::cluster())
              .allowed) {
-      answer.refusal = fmt::format("this node logs in as {}, which is not in super.users of node {}",
+      answer.refusal = fmt::format("this node authenticates as {}, which is not in super.users of node {}",
                                    security::shown(caller.principal.text), raw(node_.node_id));
       return to_text(answer);
     }
@@ -243,7 +243,8 @@ std::string NodeChecks::answer(std::string_view question, const security::Caller
   }
   if (asked->is_rehearsal) {
     const Status trusted = node_.security->tls().check_server(listener.name, asked->chain, asked->host);
-    if (!trusted) answer.refusal = "that node would not trust this one: " + trusted.error().message;
+    if (!trusted)
+      answer.refusal = "that node would not trust this node's certificate: " + trusted.error().message;
     return to_text(answer);
   }
   if ((image && image->find_broker(asked->node)) || probes_->peers().contains({false, asked->node}))

@@ -115,12 +115,11 @@ std::vector<HealthProblem> compare_settings(const SharedSettings& own,
     for (const auto& [other, nodes] : nodes_by_value)
       differences.push_back(
           fmt::format("{:?} on node {}", other.substr(0, kLongestValue), fmt::join(nodes, ", ")));
-    problems.push_back(
-        {std::string(kSettingsDiffer), name,
-         fmt::format("{} is {:?} here, but {}, so nodes treat the same request differently. Give "
-                     "all the same value, and restart those that change",
-                     name, value.substr(0, kLongestValue), fmt::join(differences, " and ")),
-         HealthProblem::Severity::kWarning});
+    problems.push_back({std::string(kSettingsDiffer), name,
+                        fmt::format("{} is {:?} here, but {}, so nodes treat the same request differently. "
+                                    "Set the same value on all nodes, and restart the nodes that you change",
+                                    name, value.substr(0, kLongestValue), fmt::join(differences, " and ")),
+                        HealthProblem::Severity::kWarning});
   }
   return problems;
 }

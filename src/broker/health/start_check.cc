@@ -87,10 +87,10 @@ std::string StartCheck::role_fault(const config::Values& next) const {
   if (drops("controller") &&
       std::ranges::count(cluster_.metadata_source->quorum().describe(node_.clock.wall_ms()).nodes,
                          node_.node_id, &quorum::Voter::id) > 0)
-    return "it is a voter, but process.roles lacks controller; see: tributary quorum remove";
+    return "it is a voter, but process.roles does not include controller; see: tributary quorum remove";
   const control::ImagePtr image = cluster_.metadata_source->follower().image();
   if (drops("broker") && image && control::has_own_replica(*image, node_.node_id))
-    return "it has replicas, but process.roles lacks broker; see: tributary broker decommission";
+    return "it has replicas, but process.roles does not include broker; see: tributary broker decommission";
   return "";
 }
 
@@ -107,7 +107,7 @@ StartFault StartCheck::rehearsal_fault() const {
     const auto now = running_.peers().find(id);
     const bool answers = now != running_.peers().end() && now->second.outcome == kAdmitted;
     if (peer.outcome == kRefused || (peer.outcome == kUnanswered && answers && !id.is_seed()))
-      return {fmt::format("it could not work with {} {}: {}", id.role(),
+      return {fmt::format("it would fail to connect to {} {}: {}", id.role(),
                           id.is_seed() ? peer.address.host : std::to_string(raw(id.node)), peer.cause),
               peer.failed_authentication};
     if (finds_none && answers && !id.is_broker)
@@ -127,7 +127,8 @@ bool StartCheck::is_member(NodeId node) const {
 StartFault StartCheck::visitor_fault(const config::Values& next) const {
   for (const auto& [id, visitor] : visitors_) {
     if (!visitor.why_shut_out.text.empty() && is_member(id.node) && config::has_role(next, id.role()))
-      return {fmt::format("it would shut out node {}: {}", raw(id.node), visitor.why_shut_out.text),
+      return {fmt::format("it would reject connections from node {}: {}", raw(id.node),
+                          visitor.why_shut_out.text),
               visitor.why_shut_out.is_of_credentials};
   }
   return {};
@@ -137,8 +138,9 @@ StartFault StartCheck::visitor_fault(const config::Values& next) const {
 std::string StartCheck::lockout_by(const config::Values& reloaded) const {
   for (const auto& [id, visitor] : visitors_) {
     if (is_member(id.node) && loses_its_user(visitor, reloaded))
-      return fmt::format("node {} logs in at listener {} as {}, whom the files no longer have", raw(id.node),
-                         visitor.listener, security::shown(visitor.caller.principal.text));
+      return fmt::format(
+          "node {} authenticates on listener {} as {}, but that user is no longer in the configuration",
+          raw(id.node), visitor.listener, security::shown(visitor.caller.principal.text));
   }
   return "";
 }
@@ -159,22 +161,20 @@ void StartCheck::publish() {
   if (is_settled()) problems.clear(kStartNotChecked, kLateCheck);
   const bool is_unsure = next_.is_unsure || (next_.has_login_from_variable && found.is_of_credentials);
   if (has_fault_ && is_unsure) {
-    problems.raise(
-        {std::string(kStartNotChecked), "",
-         fmt::format("this process cannot tell whether the node would come back: {}. If that is meant, run "
-                     "tributaryd --check-config "
-                     "as the service would, and give --no-start-check to tributary broker can-stop",
-                     fault),
-         HealthProblem::Severity::kWarning});
+    problems.raise({std::string(kStartNotChecked), "",
+                    fmt::format("cannot verify that this node would restart: {}. If this is intended, run "
+                                "tributaryd --check-config in the service's environment, and pass "
+                                "--no-start-check to tributary broker can-stop",
+                                fault),
+                    HealthProblem::Severity::kWarning});
   } else {
     problems.clear(kStartNotChecked);
   }
   if (has_fault_ && !is_unsure) {
-    problems.raise(
-        {std::string(kStartCheck), "",
-         fmt::format("this node would not come back with its files as they are now: {}. Correct them "
-                     "before it stops",
-                     fault)});
+    problems.raise({std::string(kStartCheck), "",
+                    fmt::format("this node would fail to restart with its current configuration and files: "
+                                "{}. Fix this before you stop the node",
+                                fault)});
   } else if (is_settled()) {
     problems.clear(kStartCheck);
   }
@@ -188,8 +188,8 @@ void StartCheck::note_delay() {
   };
   if (reads_ == 0 && (!rehearsal_ || std::ranges::none_of(rehearsal_->peers(), is_open))) return;
   node_.problems.raise({std::string(kStartNotChecked), kLateCheck,
-                        "this node has not finished the check of its files. If that lasts, look at the disk "
-                        "that has them, at DNS, and at the CPU load",
+                        "this node has not finished checking that it can restart. If this persists, check "
+                        "the disk that holds its configuration files, DNS, and the CPU load",
                         HealthProblem::Severity::kWarning});
 }
 

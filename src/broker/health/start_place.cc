@@ -34,7 +34,7 @@ std::string doubt_about_tokens(const config::Values& started, const config::Valu
   for (const std::string& name : config::changes_between(started, next).need_restart) {
     if ((name.find("sasl.oauthbearer.") != std::string::npos && is_used("OAUTHBEARER")) ||
         (name.find("sasl.kerberos.") != std::string::npos && is_used("GSSAPI")))
-      return fmt::format("{} has changed, and the logins of the other nodes depend on it", name);
+      return fmt::format("{} has changed, and the other nodes depend on it to authenticate", name);
   }
   return "";
 }
@@ -46,23 +46,23 @@ std::string StartPlace::identity_fault(const std::string& directory) {
   const std::string path = directory + "/meta.properties";
   const auto text = storage::read_file(*fs_, path);
   if (text && identities_.try_emplace(path, *text).first->second != *text)
-    return fmt::format("{} has changed since this node has started", path);
+    return fmt::format("{} has changed since this node started", path);
   const bool is_gone = !text && text.error().code == Errc::kNotFound && identities_.contains(path);
   if (!is_gone) return "";
   const auto entries = fs_->list(directory);
-  return entries && !entries->empty() ? fmt::format("{} is gone", path) : "";
+  return entries && !entries->empty() ? fmt::format("{} is missing", path) : "";
 }
 
 std::string StartPlace::directory_fault(const config::Values& next) const {
   const std::string before = metadata_directory_of(*started_), after = metadata_directory_of(next);
   if (!storage::is_same_directory(before, after))
-    return fmt::format("it would look for its data in {}, but that is in {}", after, before);
+    return fmt::format("it would look for its data in {}, but the data is in {}", after, before);
   std::vector<std::string> known = config::log_dirs(*started_), wanted = config::log_dirs(next);
   known.push_back(state_directory(*started_));
   wanted.push_back(state_directory(next));
   for (const std::string& directory : wanted) {
     if (std::ranges::count(known, directory) == 0 && !storage::may_write_to(directory))
-      return fmt::format("this user may not write to {}", directory);
+      return fmt::format("the process has no permission to write to {}", directory);
   }
   return "";
 }
@@ -75,8 +75,8 @@ std::string StartPlace::fault(const config::Values& next) {
   const std::vector<config::Listener> bound = listeners_of(*started_).bind;
   for (const config::Listener& listener : listeners_of(next).bind) {
     if (std::ranges::count(bound, listener.host, &config::Listener::host) == 0 && !is_here(listener.host))
-      return fmt::format("listener {} would listen on {}, which is no address of this machine", listener.name,
-                         listener.host);
+      return fmt::format("listener {} would listen on {}, which is not an address of this machine",
+                         listener.name, listener.host);
   }
   return directory_fault(next);
 }

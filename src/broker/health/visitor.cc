@@ -39,26 +39,28 @@ StartFault why_shut_out(const Visitor& visitor, const config::Values& next, cons
   const auto bound = config::resolve_listeners(next).value_or(config::Listeners{}).bind;
   const auto listener = std::ranges::find(bound, visitor.listener, &config::Listener::name);
   if (listener == bound.end())
-    return {fmt::format("it connects to listener {}, which would be gone", visitor.listener)};
+    return {fmt::format("that node connects to listener {}, which would no longer exist", visitor.listener)};
   const auto settings = config::SecuritySettings::of_listener(next, visitor.listener);
   if (!visitor.mechanism.empty() &&
       std::ranges::count(settings.get_list("sasl.enabled.mechanisms"), visitor.mechanism) == 0)
-    return {fmt::format("it logs in by {}, which listener {} would not offer",
+    return {fmt::format("that node authenticates with {}, which listener {} would not offer",
                         security::shown(visitor.mechanism), visitor.listener)};
   if (visitor.mechanism == "PLAIN" && visitor.password != next_password_of(visitor, next))
-    return {fmt::format("it logs in as {}, whose password listener {} would not accept",
+    return {fmt::format("that node authenticates as {}, and listener {} would not accept its password",
                         security::shown(visitor.caller.principal.text), visitor.listener),
             true};
   const auto principal = next_principal_of(visitor, *listener, settings);
   if (!principal)
-    return {fmt::format("it shows no certificate to which listener {} would give a name", visitor.listener)};
+    return {fmt::format("that node presents no certificate that listener {} would map to a principal",
+                        visitor.listener)};
   const auto authorizer = authorizer_of(next);
   if (!authorizer || authorizer
                          ->decide(rules, {*principal, visitor.caller.host},
                                   security::AclOperation::kClusterAction, security::AclResource::cluster())
                          .allowed)
     return {};
-  return {fmt::format("it would be {}, which would not be in super.users", security::shown(principal->text))};
+  return {fmt::format("that node's principal would be {}, which would not be in super.users",
+                      security::shown(principal->text))};
 }
 
 }  // namespace tributary::broker

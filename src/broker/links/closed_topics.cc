@@ -21,14 +21,13 @@ void report_closed_topics(const control::Image& image, const link::MirrorTopics&
     const std::string others = topics.size() > 1 ? fmt::format(" and {} more", topics.size() - 1) : "";
     problems.raise({kind, "", fmt::format("topic {}{}: {}", *topics.begin(), others, text), severity});
   };
-  report(
-      "recovery_running", state.ordered,
-      "writes are refused until the recovery has restored it; 'tributary link describe @archive' shows the "
-      "progress",
-      Severity::kUnhealthy);
+  report("recovery_running", state.ordered,
+         "writes are rejected until the recovery has restored it; 'tributary link describe @archive' shows "
+         "the progress",
+         Severity::kUnhealthy);
   report("restore_abandoned", state.abandoned,
-         "writes are refused, because a restore or recovery has not ended; if its command no longer runs, "
-         "repeat it",
+         "writes are rejected, because a restore or recovery has not finished; if its command is no longer "
+         "running, run it again",
          Severity::kUnhealthy);
   report(
       "records_aside", state.kept,

@@ -109,7 +109,7 @@ void Gathering::flush() {
 
 void Gathering::say(const Error& error) const {
   if (!shard_.node().storage_log.allow(shard_.now_ns())) return;
-  spdlog::error("cannot gather into {}-{}: {}", partition_.name().topic, partition_.name().partition,
+  spdlog::error("cannot aggregate into {}-{}: {}", partition_.name().topic, partition_.name().partition,
                 error.message);
 }
 

@@ -61,8 +61,8 @@ void GroupConfigReplicator::take(const wire::ListConfigResourcesResponse* answer
   groups_.clear();
   if (answer->error_code != wire::ErrorCode::kNone) {
     notes_["configs"] = fmt::format(
-        "they are not copied, because the source answers {} when they are listed. The link's user needs "
-        "DESCRIBE_CONFIGS on the cluster there",
+        "group configs are not copied, because listing them at the source failed with {}. The link's user "
+        "needs DESCRIBE_CONFIGS on the source cluster",
         wire::error_name(answer->error_code));
     return next_groups();
   }
@@ -102,8 +102,8 @@ void GroupConfigReplicator::take(const wire::DescribeConfigsResponse* answer) {
     const std::string group(result.resource_name);
     if (result.error_code != wire::ErrorCode::kNone) {
       notes_[group] = fmt::format(
-          "its configs are not copied, because the source answers {}. The link's user needs DESCRIBE_CONFIGS "
-          "on the group there",
+          "its configs are not copied, because the source returned {}. The link's user needs "
+          "DESCRIBE_CONFIGS on the group in the source cluster",
           wire::error_name(result.error_code));
       continue;
     }
@@ -135,7 +135,7 @@ void GroupConfigReplicator::alter(std::vector<link::GroupConfigs::Change> change
         for (const auto& result : answer->responses) {
           if (result.error_code != wire::ErrorCode::kNone)
             notes_[std::string(result.resource_name)] =
-                fmt::format("this cluster refuses its configs: {}",
+                fmt::format("this cluster rejects its configs: {}",
                             result.error_message.value_or(wire::error_name(result.error_code)));
         }
         next_groups();

@@ -109,7 +109,7 @@ void GroupOffsetReplicator::take(const wire::ListGroupsResponse* answer) {
   if (answer == nullptr) {
     note(connection().channel->fault());
   } else if (answer->error_code != ErrorCode::kNone) {
-    note(fmt::format("the source answers ListGroups with {}", wire::error_name(answer->error_code)));
+    note(fmt::format("ListGroups at the source failed with {}", wire::error_name(answer->error_code)));
   } else {
     for (const auto& group : answer->groups) {
       if (!patterns_.match(group.group_id)) continue;
@@ -169,7 +169,8 @@ Offset GroupOffsetReplicator::limit_of(link::GroupOffset& offset) {
   const Links::Limit limit = service_.agents->limit_of(link_->name, offset);
   if (limit.offset < 0 && waits_.empty())
     waits_ = fmt::format(
-        "group {} waits for its offsets at the source of link {}, which gathers into the same topic",
+        "group {} is waiting for its offsets from the source of link {}, which aggregates into the same "
+        "topic",
         offset.group, limit.unknown_link);
   return limit.offset;
 }
@@ -198,7 +199,7 @@ void GroupOffsetReplicator::end() {
   }
   waits_said_ = std::exchange(waits_, {});
   if (fault_ != fault_said_)
-    fault_.empty() ? spdlog::info("link {}: consumer group offsets are copied again", link_->name)
+    fault_.empty() ? spdlog::info("link {}: consumer group offsets are being copied again", link_->name)
                    : spdlog::warn("link {}: consumer group offsets are not copied: {}", link_->name, fault_);
   fault_said_ = std::exchange(fault_, {});
   rest();

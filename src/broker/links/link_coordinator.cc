@@ -132,7 +132,7 @@ template <typename Response, typename Items>
 std::function<void(const Response*)> LinkCoordinator::take(const OrderPtr& order, Items Response::* items) {
   return while_alive_([this, order, items](const Response* answer) {
     if (answer == nullptr) {
-      faults_.cluster = "the controller does not answer";
+      faults_.cluster = "the controller is unresponsive";
     } else {
       for (const auto& result : answer->*items) {
         if (result.error_code != ErrorCode::kNone) note(result);
@@ -188,7 +188,7 @@ void LinkCoordinator::say_new_faults() const {
     }
   };
   say(faults_.topics, said_.topics, "cannot copy ");
-  say(faults_.settings, said_.settings, "cannot take over the settings of ");
+  say(faults_.settings, said_.settings, "cannot copy the settings of ");
   if (!faults_.cluster.empty() && faults_.cluster != said_.cluster)
     spdlog::error("link {}: {}", link_, faults_.cluster);
 }

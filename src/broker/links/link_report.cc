@@ -60,7 +60,7 @@ void await_groups(const GroupSyncReport& groups, CopyReport& copy) {
   if (!groups.before_promotion.contains({copy.source_topic, copy.source_partition})) return;
   copy.state = "promoting";
   if (!groups.reason.empty())
-    copy.reason = "the last offsets of consumer groups are not copied: " + groups.reason;
+    copy.reason = "the final consumer group offsets are not copied: " + groups.reason;
 }
 
 std::string why_stopped(const LinkReport& link, const std::string& topic) {
@@ -85,7 +85,7 @@ void LinksReport::conclude() {
     if (copy.state == kStalled || copy.state == "failed")
       gaps[copy.link].stopped.emplace(copy.topic, copy.reason);
     if (copy.state == kPaused) gaps[copy.link].paused.insert(copy.topic);
-    if (copy.is_promoting && !copy.reason.empty()) copy.reason.insert(0, "the promotion waits: ");
+    if (copy.is_promoting && !copy.reason.empty()) copy.reason.insert(0, "the promotion is waiting: ");
   }
   for (LinkReport& link : links) {
     if (link.state != "running") continue;
@@ -93,7 +93,8 @@ void LinksReport::conclude() {
     std::vector<std::string> reasons = describe(gaps[link.name]);
     std::ranges::copy(link.warnings | std::views::take(kShownWarnings), std::back_inserter(reasons));
     if (link.warnings.size() > kShownWarnings)
-      reasons.push_back(fmt::format("the brokers' logs have {} more", link.warnings.size() - kShownWarnings));
+      reasons.push_back(
+          fmt::format("see the broker logs for {} more", link.warnings.size() - kShownWarnings));
     if (reasons.empty()) continue;
     link.state = "degraded";
     if (!link.reason.empty()) reasons.push_back(link.reason);
@@ -219,15 +220,17 @@ void show_flow_numbers(MetricSink& sink, const FlowName& name, const FlowNumbers
     show("tributary_link_lag_offsets", "Offsets of the source that are not copied yet.", numbers.lag);
   if (numbers.lag_ms > 0 || numbers.unknown == 0)
     show("tributary_link_lag_seconds",
-         "How long ago the oldest source end that is not reached yet was first seen.",
+         "Replication lag in seconds: time since the link first saw the oldest source end offset that it has "
+         "not reached yet.",
          static_cast<double>(numbers.lag_ms) / 1000);
   show("tributary_link_lag_unknown_partitions",
-       "Partitions that the lag leaves out, because the end of their source is not known.", numbers.unknown);
+       "Partitions excluded from the lag because their end offset at the source is unknown.",
+       numbers.unknown);
   show("tributary_link_partitions", "Source partitions that this broker copies.", numbers.partitions);
   show("tributary_link_failed_partitions",
-       "Copies of source partitions that have stopped and need an operator.", numbers.failed);
-  show("tributary_link_stalled_partitions", "Copies of source partitions that are retried without success.",
-       numbers.stalled);
+       "Source partitions whose replication has failed and needs operator action.", numbers.failed);
+  show("tributary_link_stalled_partitions",
+       "Source partitions whose replication is being retried without success.", numbers.stalled);
 }
 
 void show_flow_counts(MetricSink& sink, const FlowName& name, const FlowCounts& counts) {
@@ -241,7 +244,8 @@ void show_flow_counts(MetricSink& sink, const FlowName& name, const FlowCounts& 
   count("tributary_link_records_dropped_total", "Records that a filter dropped.",
         counts.scanned - counts.kept);
   count("tributary_link_records_unparsable_total",
-        "Records whose value a filter could not read. The flow's `unparsable` says what became of them.",
+        "Records whose value a filter could not read. The flow's `unparsable` setting determines how they "
+        "are handled.",
         counts.unparsable);
   count("tributary_link_bytes_total", "Bytes fetched from the source.", counts.bytes);
   count("tributary_link_lost_offsets_total", "Offsets that the source deleted before they were copied.",
@@ -255,7 +259,7 @@ void collect_links(MetricSink& sink, const LinksReport& report) {
     if (link.state == "deleted") continue;
     sink.gauge("tributary_link_up", "1 while the link copies all its topics, else 0.", {{"link", link.name}},
                link.state == "running" ? 1 : 0);
-    sink.gauge("tributary_link_refused_topics", "Topics that a link cannot copy, or not all partitions of.",
+    sink.gauge("tributary_link_refused_topics", "Topics of which a link cannot copy some or all partitions.",
                {{"link", link.name}}, static_cast<double>(link.refused.size()));
     sink.counter("tributary_link_group_offsets_total", "Consumer group offsets that a link has copied.",
                  {{"link", link.name}}, static_cast<double>(link.groups.committed));

@@ -98,8 +98,7 @@ void Links::say_unused(const control::ConfigMap* defaults) const {
     } else if (link::hides(changed->second, entry.value)) {
       spdlog::warn(
           "{}: link {} was deleted at run time, so it is not started; 'tributary link create {}' or a change "
-          "of "
-          "this definition brings it back",
+          "to this definition recreates it",
           entry.origin.where, name, name);
     }
   });

@@ -97,7 +97,7 @@ void Promotions::ask_next() {
 void Promotions::take(const wire::DescribeConfigsResponse* answer) {
   const std::string fault = answer == nullptr ? channel_->fault() : "";
   if (std::exchange(fault_, fault) != fault && !fault.empty())
-    spdlog::warn("promotion of mirrors waits for broker {}: {}", resource_, fault);
+    spdlog::warn("promotion of mirrors is waiting for broker {}: {}", resource_, fault);
   if (answer != nullptr && !answer->results.empty()) {
     for (const auto& entry : answer->results.front().configs)
       read(entry.value.value_or(""), said_, ends_, reports_);

@@ -323,8 +323,8 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
   if (copy.mirror && target->has_diverged) {
     report.fork = copy.mirror->fork();
     report.reason += fmt::format(
-        ". 'tributary link resume {} --topic {}' keeps the mirror's records, and puts the source's new ones "
-        "behind them, at higher offsets than they have there",
+        ". 'tributary link resume {} --topic {}' keeps the mirror's records, and appends the source's new "
+        "records after them, at higher offsets than in the source",
         report.link, report.topic);
   }
   if (report.reason.empty() && report.state != link::kCopied) {

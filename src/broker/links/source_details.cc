@@ -112,11 +112,11 @@ void SourceDetails::take_configs(const wire::DescribeConfigsResponse* answer) {
     const auto topic = source_->topics.find(result.resource_name);
     if (topic == source_->topics.end()) continue;
     if (result.error_code != ErrorCode::kNone) {
-      topic->second.configs_fault = fmt::format("the source does not tell the topic's settings: {}{}",
-                                                wire::error_name(result.error_code),
-                                                result.error_code == ErrorCode::kTopicAuthorizationFailed
-                                                    ? "; grant the link's user DESCRIBE_CONFIGS on it there"
-                                                    : "");
+      topic->second.configs_fault = fmt::format(
+          "the source does not return the topic's settings: {}{}", wire::error_name(result.error_code),
+          result.error_code == ErrorCode::kTopicAuthorizationFailed
+              ? "; grant the link's user DESCRIBE_CONFIGS on the source topic"
+              : "");
       continue;
     }
     topic->second.configs_fault.clear();
@@ -167,8 +167,8 @@ void SourceDetails::take_mirrors(const wire::DescribeConfigsResponse* answer) {
     // Without the answer, a loop of links would go unseen.
     if (result.error_code == ErrorCode::kClusterAuthorizationFailed && names_.size() > kHoldKeys) {
       fault_ =
-          "the source does not tell which of its topics are mirrors; grant the link's user DESCRIBE_CONFIGS "
-          "on the cluster there";
+          "the source does not report which of its topics are mirrors; grant the link's user "
+          "DESCRIBE_CONFIGS on the source cluster";
       return std::exchange(done_, nullptr)(false);
     }
     for (const auto& config : result.configs) {

@@ -160,7 +160,7 @@ void SourceWatch::finish(bool answered) {
   answers_ += answered;
   const bool has_news = fault_ != fault_said_ || (answered && tells_each_answer_);
   if (fault_ != fault_said_)
-    fault_.empty() ? spdlog::info("link {}: the source answers again", link_->name)
+    fault_.empty() ? spdlog::info("link {}: the source is responding again", link_->name)
                    : spdlog::warn("link {}: {}", link_->name, fault_);
   fault_said_ = std::exchange(fault_, {});
   const milliseconds refresh(link_->metadata_refresh_ms);

@@ -47,7 +47,7 @@ void ShardLink::limit_by_sources(const replica::Partition& partition, SourcesCom
     if (time >= complete.until) continue;
     const std::string reason = copy->partition != nullptr ? report_of(*copy).reason : copy->obstacle;
     complete.limit(time, name,
-                   fmt::format("the copy of {}-{} is behind{}{}", copy->feed.topic, copy->feed.partition,
+                   fmt::format("the copy of {}-{} is lagging{}{}", copy->feed.topic, copy->feed.partition,
                                reason.empty() ? "" : ": ", reason));
   }
 }

@@ -91,8 +91,8 @@ void FullDisks::report(const Disk& disk, bool is_full) {
     return node_.problems.clear(kDiskFull, directory);
   }
   const std::string_view next_step =
-      disk.id ? "it takes no records; delete other files or enlarge it, or make space with `tributary topic "
-                "trim-prefix`, `tributary topic delete` or a lower retention.ms"
+      disk.id ? "writes are rejected; delete other files, enlarge the disk, or free space with `tributary "
+                "topic trim-prefix`, `tributary topic delete` or a lower retention.ms"
               : "the metadata log is using the reserved space; delete other files or enlarge the disk";
   node_.problems.raise(
       {std::string(kDiskFull), directory, fmt::format("the disk of {} is full: {}", directory, next_step)});

@@ -27,9 +27,9 @@ std::optional<HealthProblem> future_timestamp_in(const storage::Log& log, Timest
   return HealthProblem{
       kFutureTimestamp, fmt::format("{}-{}", topic, index),
       fmt::format(
-          "{0}-{1} has a record with a timestamp in the future ({2}), so retention by time deletes "
-          "neither its segment nor later ones. Correct the producer's clock, and set retention.bytes, or "
-          "delete the records up to that one: tributary topic trim-prefix {0} -p {1} -o OFFSET",
+          "{0}-{1} has a record with a timestamp in the future ({2}), so retention by time deletes neither "
+          "its segment nor later ones. Correct the producer's clock, and set retention.bytes, or delete the "
+          "records up to that record: tributary topic trim-prefix {0} -p {1} -o OFFSET",
           topic, index, to_rfc3339(std::min(newest, kEndOf9999))),
       HealthProblem::Severity::kWarning};
 }
@@ -100,14 +100,13 @@ void StrayLogs::measure(const std::vector<std::string>& log_dirs) {
       ++folders;
     }
     if (folders == 0) continue;
-    found.push_back(
-        {kStrayLogs, log_dir,
-         fmt::format("{} folder(s) {}/*-stray take {:.1f} MiB. They hold logs that the cluster no longer "
-                     "assigns to this broker, such as replicas that were moved or deleted while it was down. "
-                     "Nothing deletes them. Delete them if you do not "
-                     "need their records; the broker may run meanwhile",
-                     folders, log_dir, static_cast<double>(bytes) / (1 << 20)),
-         HealthProblem::Severity::kWarning});
+    found.push_back({kStrayLogs, log_dir,
+                     fmt::format("{} folder(s) {}/*-stray use {:.1f} MiB. They hold logs that the cluster no "
+                                 "longer assigns to this broker, such as replicas that were moved or deleted "
+                                 "while it was down. They are not deleted automatically. If you do not need "
+                                 "their records, you can delete them while the broker is running",
+                                 folders, log_dir, static_cast<double>(bytes) / (1 << 20)),
+                     HealthProblem::Severity::kWarning});
   }
   replace_problems(node_.problems, kStrayLogs, std::move(found));
 }

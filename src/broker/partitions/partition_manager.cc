@@ -43,8 +43,8 @@ bool is_copy_of_running_broker(storage::FileSystem& fs, const LogDirectory& dire
 void take_as_original(storage::FileSystem& fs, const LogDirectory& directory) {
   if (is_copy_of_running_broker(fs, directory)) {
     spdlog::warn(
-        "{} is a copy of a log directory that was not stopped cleanly, so its logs may lack records. A "
-        "partition that has only such copies gets a leader when all its replicas run",
+        "{} is a copy of a log directory that was not stopped cleanly, so its logs may be missing records. A "
+        "partition that has only such copies gets a leader when all its replicas are running",
         directory.path());
   }
   (void)storage::mark_as_original(fs, directory.path());
@@ -81,7 +81,7 @@ Status PartitionManager::read_checkpoints() {
                                                  "deleted records may be readable again"));
     TRIBUTARY_ASSIGN(auto high_watermark,
                      read_checkpoint(*directory, storage::kHighWatermarkCheckpoint,
-                                     "the replicas find out again which records are committed"));
+                                     "the replicas determine the high watermarks again"));
     recovery_points_.push_back(std::move(recovery).value_or(LogDirectory::OffsetCheckpoint()));
     log_starts_.push_back(std::move(start));
     high_watermarks_.push_back(std::move(high_watermark).value_or(LogDirectory::OffsetCheckpoint()));

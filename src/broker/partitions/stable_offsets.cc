@@ -45,9 +45,8 @@ void StableOffsets::check(Shard& shard) {
 
 std::string StableOffsets::describe(const Stall& stall) {
   return fmt::format(
-      "the last stable offset of {}-{} stands at {}: producer {} has had a transaction open for {} s, longer "
-      "than "
-      "transaction.max.timeout.ms. Consumers with read_committed get no later records. {}",
+      "the last stable offset of {}-{} is stuck at {}: producer {} has had a transaction open for {} s, "
+      "longer than transaction.max.timeout.ms. Consumers with read_committed get no later records. {}",
       stall.name.topic, stall.name.partition, stall.offset, raw(stall.producer), stall.ms / 1000,
       stall.is_mirror ? "The topic is a mirror: check its link, and the transaction at the source"
                       : "See tributary txn list -t " + stall.name.topic);
@@ -72,7 +71,7 @@ void StableOffsets::show(MetricSink& sink) const {
   lock.unlock();
   for (const Stall& stall : stalls) {
     sink.gauge("tributary_last_stable_offset_stalled_seconds",
-               "Time for which this producer's open transaction has held the last stable offset.",
+               "Time for which this producer's open transaction has blocked the last stable offset.",
                {{"topic", stall.name.topic},
                 {"partition", std::to_string(stall.name.partition)},
                 {"producer_id", std::to_string(raw(stall.producer))}},

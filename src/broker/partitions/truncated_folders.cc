@@ -15,13 +15,13 @@ constexpr std::string_view kTruncatedRecords = "truncated_records";
 HealthProblem truncated_records_problem(const std::string& path, const storage::TopicPartition& name) {
   const std::string advice =
       control::is_internal_topic(name.topic)
-          ? "delete the folder, because its records would bring old states back"
+          ? "delete the folder, because its records contain outdated internal state"
           : fmt::format(
                 "send them again with `tributary topic resend {}` on this machine, or delete the folder",
                 path);
   return {std::string(kTruncatedRecords), path,
-          fmt::format("{} has records of {}-{} that the leader lacks; {}", path, name.topic, name.partition,
-                      advice),
+          fmt::format("{} has records of {}-{} that the leader does not have; {}", path, name.topic,
+                      name.partition, advice),
           HealthProblem::Severity::kWarning};
 }
 

@@ -124,7 +124,7 @@ void DamageWatch::note_corrupt(replica::Partition& partition, Offset offset, con
   if (is_stopped_) return;
   for (const storage::SegmentFile& file : storage::segment_files(partition.log())) {
     if (offset < file.from || offset >= file.to) continue;
-    found_(partition, {file.from, file.to, fmt::format("{} is damaged: {}", file.path, error.message)});
+    found_(partition, {file.from, file.to, fmt::format("{} is corrupt: {}", file.path, error.message)});
   }
 }
 

@@ -66,9 +66,9 @@ void FollowerWatch::end_check(NodeId id, bool is_cut) {
   if (followers_.end_check(id, is_cut, now_ms())) {
     shard_.node().problems.raise(
         {std::string(kUnreachableFollower), subject_of(id),
-         fmt::format("broker {0} sends no fetches to broker {1} and accepts no connection from it, so it "
-                     "cannot stay in sync; start it if it is down, or else check the network between brokers "
-                     "{1} and {0} in both directions",
+         fmt::format("broker {0} is not fetching from broker {1} and does not accept connections from it, so "
+                     "it cannot stay in sync; start it if it is down, otherwise check the network between "
+                     "brokers {1} and {0} in both directions",
                      raw(id), raw(shard_.node().node_id))});
   }
   const std::vector<NodeId> cut = followers_.cut_off(now_ms());

@@ -301,7 +301,7 @@ void PeerFetch::take_list_offsets(wire::ListOffsetsResponse& answer) {
   }
   for (const auto& [key, question] : std::exchange(asked_, {})) {
     if (is_here(key, question.number))
-      finish(key, fail(Errc::kCorruption, "the ListOffsets response lacks the partition"));
+      finish(key, fail(Errc::kCorruption, "the ListOffsets response does not include the partition"));
   }
 }
 

@@ -228,7 +228,7 @@ void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchA
   }
   if (const Status done = partition.truncate(action); !done) return finish(key, done);
   if (const Status taken = producers.empty() ? Status{} : partition.log().take_producers(producers); !taken)
-    say(key, "cannot take the producers from the archive: " + taken.error().message);
+    say(key, "cannot load the producer state from the archive: " + taken.error().message);
   if (before != partition.log().end_offset())
     spdlog::info("truncated {}-{} from {} to {}: {}", partition.name().topic, partition.name().partition,
                  before, partition.log().end_offset(), action.why);

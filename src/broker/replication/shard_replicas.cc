@@ -320,7 +320,7 @@ void ShardReplicas::note_refused(const storage::TopicPartition& name, NodeId fol
                                  wire::ErrorCode error) {
   probe_.refused_followers.add_unshared();
   if (refusals_log_.allow(shard_.now_ns()))
-    spdlog::info("refused a fetch of broker {} from {}-{}: {}", raw(follower), name.topic, name.partition,
+    spdlog::info("rejected a fetch by broker {} from {}-{}: {}", raw(follower), name.topic, name.partition,
                  wire::error_name(error));
 }
 

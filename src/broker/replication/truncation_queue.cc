@@ -45,11 +45,11 @@ struct Truncation {
     if (!may_lose_records)
       return spdlog::info("truncated {}-{} from {} to {}: {}", topic, index, log_end, log.end_offset(),
                           action.why);
-    spdlog::warn(
-        "truncated {}-{} from {} to {}, although offsets {} to {} may have been committed: {}; {}", topic,
-        index, log_end, log.end_offset(), starts_anew ? log_start : std::max(log_start, log.end_offset()),
-        log_end - 1, action.why,
-        keeps_records ? "they are kept in " + folder : "log.truncated.retention.ms is 0, so they are gone");
+    spdlog::warn("truncated {}-{} from {} to {}, although offsets {} to {} may have been committed: {}; {}",
+                 topic, index, log_end, log.end_offset(),
+                 starts_anew ? log_start : std::max(log_start, log.end_offset()), log_end - 1, action.why,
+                 keeps_records ? "they are kept in " + folder
+                               : "log.truncated.retention.ms is 0, so they were deleted");
   }
 };
 
@@ -125,7 +125,7 @@ void TruncationQueue::link_beginning(const storage::Log& log, Offset from) {
     linked = fs->link(file.path, folder / std::filesystem::path(file.path).filename());
   }
   spdlog::warn(
-      "the leader of {}-{} was elected uncleanly and lacks offsets {} to {}; {}", log.name().topic,
+      "the leader of {}-{} was elected uncleanly and does not have offsets {} to {}; {}", log.name().topic,
       log.name().partition, from, log.start_offset() - 1,
       linked ? "they are kept in " + folder.string() : "they cannot be kept: " + linked.error().message);
   auto& partitions = shard_.replicas().partitions();

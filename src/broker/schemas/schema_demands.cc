@@ -30,8 +30,8 @@ class SchemaCheck final : public storage::RecordRule {
                                    ? fmt::format("a schema of the subject {}", part.subject)
                                    : "a registered schema";
     const std::string fault =
-        named_ ? fmt::format("names the schema {}", schema::to_text(*named_)) : "has no schema id";
-    return fmt::format("The {0} {1}, but the topic demands {2} (schema.validation.{0}).",
+        named_ ? fmt::format("refers to the schema {}", schema::to_text(*named_)) : "has no schema ID";
+    return fmt::format("The {0} {1}, but the topic requires {2} (schema.validation.{0}).",
                        is_key ? "key" : "value", fault, wanted);
   }
 

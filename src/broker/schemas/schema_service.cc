@@ -82,15 +82,16 @@ class SchemaService::Host final : public registry::Host {
                const registry::Loader::Skipped& skipped) override {
     const auto now = std::chrono::steady_clock::now();
     if (outcome || !failing_since_) failing_since_ = outcome ? std::nullopt : std::optional(now);
-    warn_if(
-        !outcome && now - *failing_since_ >= kUnreadableFor, "schemas_unreadable",
-        outcome ? "" : "the schema registry serves only the ids that it knows: " + outcome.error().message);
+    warn_if(!outcome && now - *failing_since_ >= kUnreadableFor, "schemas_unreadable",
+            outcome ? ""
+                    : "the schema registry serves only the schema IDs that it has already loaded: " +
+                          outcome.error().message);
     const std::string overlap = store.totals().overlap;
-    warn_if(!overlap.empty(), "schema_ids_overlap",
-            overlap +
-                ", so such records cannot be decoded in a gathered topic, and a client that asks for an id "
-                "without a subject may get the wrong schema; give each cluster its own "
-                "schema.registry.id.range");
+    warn_if(
+        !overlap.empty(), "schema_ids_overlap",
+        overlap +
+            ", so such records cannot be decoded in an aggregate topic, and a client that asks for an ID "
+            "without a subject may get the wrong schema; give each cluster its own schema.registry.id.range");
     if (!registry.has_unadopted()) node_.problems.clear("schemas_not_adopted");
     if (outcome && registry.is_adoption_due() && !is_adopting_.exchange(true))
       service_.calls.add([this] { adopt(); });
@@ -228,13 +229,13 @@ void SchemaService::show(MetricSink& sink) const {
   constexpr std::string_view kOutcomes[] = {"served", "refused", "failed"};
   for (size_t i = 0; i < replies_.size(); ++i)
     sink.counter("tributary_schema_requests_total",
-                 "Requests to the schema registry. Those that it has refused got a status from 400 to 499.",
+                 "Requests to the schema registry. Rejected requests have a status from 400 to 499.",
                  {{"outcome", kOutcomes[i]}}, static_cast<double>(replies_[i].value()));
   const registry::Follower::State state = registry_->follower.state();
   if (!state.as_of) return;
   const schema::Store::Totals totals = state.store->totals();
   sink.gauge("tributary_schema_versions",
-             "Versions of subjects, also soft-deleted ones and those of other clusters.", {},
+             "Subject versions, including soft-deleted versions and versions from other clusters.", {},
              static_cast<double>(totals.versions));
   sink.gauge("tributary_schema_memory_bytes", "Estimated memory of the stored schemas.", {},
              static_cast<double>(totals.bytes));

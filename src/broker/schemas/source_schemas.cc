@@ -138,10 +138,9 @@ bool SourceSchemas::is_on_its_way(const schema::SchemaName& name) const {
     return false;
   service_.node.problems.raise(
       {std::string(kSchemasLeftBehind), link_,
-       fmt::format(
-           "link {} copies records with the schema {}, which its source has from another cluster, so they "
-           "cannot be decoded here; add a flow that gathers the topic {}",
-           link_, schema::to_text(name), copy_named(there.front()->link)),
+       fmt::format("link {} copies records with the schema {}, which its source copied from another cluster, "
+                   "so they cannot be decoded here; add an aggregation flow for the topic {}",
+                   link_, schema::to_text(name), copy_named(there.front()->link)),
        HealthProblem::Severity::kWarning});
   return false;
 }
@@ -250,12 +249,12 @@ Status SourceSchemas::read_source() {
   if (denied.empty()) {
     service_.node.problems.clear(kSchemasDenied, link_);
   } else {
-    service_.node.problems.raise({std::string(kSchemasDenied), link_,
-                                  fmt::format("link {} copies records with schema ids, but not their "
-                                              "schemas; grant its user READ on the source's "
-                                              "topic {}, or set the link's field schemas to false",
-                                              link_, denied),
-                                  HealthProblem::Severity::kWarning});
+    service_.node.problems.raise(
+        {std::string(kSchemasDenied), link_,
+         fmt::format("link {} copies records with schema IDs, but not their schemas; grant its user READ on "
+                     "the source's topic {}, or set the link's field schemas to false",
+                     link_, denied),
+         HealthProblem::Severity::kWarning});
   }
   if (!source_->loader) source_->loader.emplace();
   const Status read = source_->loader->catch_up(*source_->cluster, topics).all;

@@ -85,7 +85,7 @@ void CertificateWatch::look() {
     }
     if (const std::string why = listener.empty() ? "" : tls->why_closed(now); !why.empty())
       note({std::string(kAdmitsNobody), listener + " certificates",
-            fmt::format("listener {} admits nobody, because {}", listener, why)});
+            fmt::format("listener {} rejects all clients, because {}", listener, why)});
   }
   for (const std::string& name : reloaded) spdlog::info("reloaded the certificates of {}", name);
   reloads_.add(reloaded.size());
@@ -123,7 +123,7 @@ void CertificateWatch::report(MetricSink& sink) const {
   sink.counter("tributary_tls_reloads_total", "Reloads of key stores and trust stores.", {},
                static_cast<double>(reloads_.value()));
   sink.counter("tributary_tls_failed_reloads_total",
-               "Changes of stores that were refused, so the old ones stay in use.", {},
+               "Failed reloads of key stores and trust stores. The previous certificates stay in use.", {},
                static_cast<double>(failed_reloads_.value()));
 }
 

@@ -55,9 +55,9 @@ void check_node_logins(config::LoadResult& loaded, const security::Authorizer& a
   const auto fault_on = [&](const NodeListener& listener) -> std::string {
     const auto own = own_principal(values, listener);
     if (!own || authorizer.is_super_user(*own)) return "";
-    return fmt::format(
-        "on listener {}, {}{}", listener.name, locked_out_text(security::shown(own->text)),
-        own->is_anonymous() ? "; give that listener a login or client certificates" : "; add it");
+    return fmt::format("on listener {}, {}{}", listener.name, locked_out_text(security::shown(own->text)),
+                       own->is_anonymous() ? "; configure SASL or client certificates for that listener"
+                                           : "; add it to super.users");
   };
   const bool is_alone = config::is_single_node(values);
   if (!is_alone && !listeners->controller.empty()) {
@@ -79,7 +79,7 @@ void check_node_logins(config::LoadResult& loaded, const security::Authorizer& a
   const std::string fault = fault_on(
       {listeners->inter_broker, listeners->inter_broker_protocol, "sasl.mechanism.inter.broker.protocol"});
   if (!fault.empty())
-    loaded.warnings.push_back(fault + (is_alone ? ". The HTTP API and links need that" : ""));
+    loaded.warnings.push_back(fault + (is_alone ? ". The HTTP API and links require this" : ""));
 }
 
 }  // namespace
@@ -89,33 +89,34 @@ void check_access_control(config::LoadResult& loaded) {
   const auto authorizer = authorizer_of(values);
   if (!authorizer) {
     if (!values.get_string(kSuperUsersKey).empty())
-      loaded.warnings.push_back(fmt::format("super.users is set, but everybody may do everything: set {}={}",
-                                            kAuthorizerKey, kStandardAuthorizer));
+      loaded.warnings.push_back(fmt::format(
+          "super.users is set, but there is no authorizer, so all clients have all permissions: set {}={}",
+          kAuthorizerKey, kStandardAuthorizer));
     return;
   }
   if (values.get_string(kAuthorizerKey) != kStandardAuthorizer)
     return loaded.errors.push_back(
         error_in(values, kAuthorizerKey,
-                 fmt::format("this node runs no Java classes; it only has {}", kStandardAuthorizer)));
+                 fmt::format("this node cannot load Java classes; the only supported authorizer is {}",
+                             kStandardAuthorizer)));
   for (const std::string& user : authorizer->super_users()) {
     if (user.find(':') == std::string::npos)
       loaded.errors.push_back(
-          error_in(values, kSuperUsersKey, fmt::format("{0} is no principal; write User:{0}", user)));
+          error_in(values, kSuperUsersKey, fmt::format("{0} is not a principal; write User:{0}", user)));
     if (user.find(':') != std::string::npos && !user.starts_with("User:"))
       loaded.warnings.push_back(
-          fmt::format("super.users has {0}, which matches no client; write User:{0}", user));
+          fmt::format("super.users contains {0}, which matches no client; write User:{0}", user));
     if (static const RE2 kSpacedSubject("=[^,]*[^\\\\], +[A-Z]+="); RE2::PartialMatch(user, kSpacedSubject))
       loaded.warnings.push_back(fmt::format(
-          "super.users has {:?}, but a certificate's subject has no blanks behind its commas", user));
+          "super.users contains {:?}, but a certificate subject has no spaces after its commas", user));
     if (user.find(",User:") != std::string::npos || user.find(", User:") != std::string::npos)
-      loaded.warnings.push_back(
-          fmt::format("super.users has the single principal {:?}; separate several by ;", user));
+      loaded.warnings.push_back(fmt::format(
+          "super.users contains the single principal {:?}; separate principals with a semicolon", user));
   }
   if (authorizer->is_super_user({}))
     loaded.warnings.emplace_back(
-        "super.users has User:ANONYMOUS: everyone who reaches a listener without a login may do everything, "
-        "and "
-        "on the controllers' listener act as any user");
+        "super.users contains User:ANONYMOUS: every unauthenticated client has all permissions, and can act "
+        "as any user on the controller listener");
   check_node_logins(loaded, *authorizer);
 }
 

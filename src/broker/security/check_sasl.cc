@@ -47,7 +47,7 @@ class SaslCheck {
       const std::string_view key = base.empty() ? name : base;
       if (entry.value.empty() || (key != "sasl.jaas.config" && key != "sasl.enabled.mechanisms")) continue;
       if (!has_logins && entry.value != "GSSAPI")
-        warn(fmt::format("{}: {} protects nothing, because no listener has SASL_SSL or SASL_PLAINTEXT",
+        warn(fmt::format("{}: {} has no effect, because no listener uses SASL_SSL or SASL_PLAINTEXT",
                          entry.origin.where, name));
       else if (key == "sasl.jaas.config" && std::ranges::count(name, '.') < 6)
         warn(fmt::format(
@@ -70,13 +70,14 @@ class SaslCheck {
       // A single node can do without, unless the operator has asked for this login.
       if (!config::is_single_node(values_) || values_.is_set(own_mechanism_key(of_controllers)))
         return error(own_mechanism_key(of_controllers), own.error().message);
-      return warn(fmt::format("the HTTP API, replay and links need a login of the node itself: {}",
+      return warn(fmt::format("the HTTP API, replay and links need SASL credentials for the node itself: {}",
                               own.error().message));
     }
     const bool is_plain = own->mechanism == "PLAIN";
     const auto login = sasl::password_login(own->mechanism, own->context);
     if (!login || login->by_token || (!is_plain && !crypto::scram_hash_of(own->mechanism))) return;
-    const std::string who = fmt::format("nodes log in at listener {} as User:{}", listener, login->user);
+    const std::string who =
+        fmt::format("nodes authenticate on listener {} as User:{}", listener, login->user);
     const sasl::JaasOptions initial = *initial_users(values_);
     const sasl::JaasModule* plain = own->context.find(sasl::kPlainModule);
     if (is_plain && has_listener(listener) && plain != nullptr &&
@@ -87,7 +88,7 @@ class SaslCheck {
       warn(fmt::format("{}, which is not in {}; a new cluster needs it there", who, kInitialUsers));
     if (const auto first = initial.find(login->user);
         !is_plain && first != initial.end() && first->second != login->password)
-      warn(fmt::format("{}, with another password than {} gives that user", who, kInitialUsers));
+      warn(fmt::format("{}, but {} has a different password for that user", who, kInitialUsers));
   }
 
   bool has_listener(const std::string& name) const {
@@ -114,13 +115,15 @@ Result<OwnLogin> own_login(const config::Values& values, const std::string& list
       config::SecuritySettings::of_listener(values, listener).get_list("sasl.enabled.mechanisms");
   if (std::ranges::count(listeners.bind, listener, &config::Listener::name) > 0 &&
       std::ranges::count(offered, own.mechanism) == 0)
-    return fail(Errc::kInvalidArgument, fmt::format("nodes log in by {}, but listener {} offers {}: set {}",
-                                                    own.mechanism, listener, fmt::join(offered, ", "), key));
+    return fail(Errc::kInvalidArgument,
+                fmt::format("nodes authenticate with {}, but listener {} offers {}: set {}", own.mechanism,
+                            listener, fmt::join(offered, ", "), key));
   TRIBUTARY_ASSIGN(own.context, sasl::server_context(values, listener, own.mechanism));
   auto client = sasl::make_client(own.mechanism, own.context, settings);
   if (!client)
-    return fail(client.error().code, fmt::format("this node has no login for listener {} ({} is {}): {}",
-                                                 listener, key, own.mechanism, client.error().message));
+    return fail(client.error().code,
+                fmt::format("this node has no credentials for listener {} ({} is {}): {}", listener, key,
+                            own.mechanism, client.error().message));
   own.client = std::move(*client);
   return own;
 }

@@ -61,19 +61,21 @@ Result<CheckAddress> allowed_hosts(const config::Values& values, const std::stri
   const config::SecuritySettings settings = credentials_named(values, name);
   if (!name.empty() && settings.entries().empty())
     return bad_credentials(
-        fmt::format("this broker's file does not define {}{}", config::kCredentialsPrefix, name));
+        fmt::format("this broker's configuration does not define {}{}", config::kCredentialsPrefix, name));
   const auto hosts = name.empty() ? values.get_list(kSourceHosts) : settings.get_list("hosts");
   std::string setting = name.empty() ? std::string(kSourceHosts) : settings.name_of("hosts");
   if (hosts.empty() && name.empty()) return CheckAddress();
   if (hosts.empty())
-    return bad_credentials(fmt::format("set {} to the brokers that may be shown these credentials", setting));
+    return bad_credentials(
+        fmt::format("set {} to the brokers that these credentials may be sent to", setting));
   auto patterns = security::HostPatterns::parse(hosts);
   if (!patterns) return bad_credentials(fmt::format("{}: {}", setting, patterns.error().message));
   return [patterns = std::move(*patterns), setting = std::move(setting)](const Endpoint& address) -> Status {
     if (patterns.matches(address)) return {};
-    return fail(Errc::kDenied,
-                fmt::format("the address {:?} is not allowed; add it to {} in the brokers' files",
-                            join_address(address.host, address.port), setting));
+    return fail(
+        Errc::kDenied,
+        fmt::format("the address {:?} is not allowed; add it to {} in the brokers' configuration files",
+                    join_address(address.host, address.port), setting));
   };
 }
 

@@ -20,7 +20,7 @@ void warn_of_lockout(const wire::UnknownTags& tags) {
     return;
   const auto told = wire::find_own_tag(tags, wire::kRefusalTag);
   spdlog::error(
-      "another node refuses this one: {:?}; add that principal to super.users on all nodes",
+      "another node rejects this node's requests: {:?}; add that principal to super.users on all nodes",
       told ? std::string(as_text(*told).substr(0, kLongestReason)) : locked_out_text("a principal"));
 }
 

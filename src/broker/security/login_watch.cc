@@ -13,11 +13,12 @@ HealthProblem problem_of_listener(const std::string& listener, const sasl::Troub
   using enum sasl::Trouble::Kind;
   if (trouble.kind == kAdmitsNobody)
     return {std::string(broker::kAdmitsNobody), listener,
-            fmt::format("listener {} admits nobody by {}: {}", listener, trouble.mechanism, trouble.text)};
+            fmt::format("listener {} rejects all clients that use {}: {}", listener, trouble.mechanism,
+                        trouble.text)};
   if (trouble.kind == kNoRestart)
     return {std::string(kStartCheck), listener,
-            fmt::format("do not restart this node, or listener {} admits nobody by {}: {}", listener,
-                        trouble.mechanism, trouble.text),
+            fmt::format("do not restart this node, or listener {} will reject all clients that use {}: {}",
+                        listener, trouble.mechanism, trouble.text),
             HealthProblem::Severity::kWarning};
   return {"identity_provider", listener, fmt::format("listener {}: {}", listener, trouble.text),
           HealthProblem::Severity::kWarning};

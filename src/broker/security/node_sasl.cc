@@ -77,11 +77,10 @@ class ReloadedClient final : public sasl::Client {
     };
     const auto present = password_login();
     if (!authorizer || !present || !next || !is_super(present) || is_super(next)) return {};
-    return fail(
-        Errc::kInvalidArgument,
-        fmt::format("User:{} was not in super.users when this node started; add it on all nodes, and restart "
-                    "them one after the other before they log in with it",
-                    next->user));
+    return fail(Errc::kInvalidArgument,
+                fmt::format("User:{} was not in super.users when this node started; add it on all nodes, and "
+                            "do a rolling restart before the nodes authenticate as that user",
+                            next->user));
   }
 
   const std::string listener_;
@@ -131,10 +130,10 @@ struct NodeSasl::Impl {
     if (outdated.empty()) return node.problems.clear(kOutdatedUsers);
     node.problems.raise(
         {std::string(kOutdatedUsers), "",
-         fmt::format(
-             "{} counts only when a cluster is founded, and this one has no user {} with that password, but "
-             "a controller would accept it while it starts; remove it from the setting and restart this node",
-             kInitialUsers, fmt::join(outdated, ", ")),
+         fmt::format("{} applies only when a cluster is bootstrapped. This cluster has no user {} with that "
+                     "password, but a controller would still accept the password during startup; remove the "
+                     "user from the setting and restart this node",
+                     kInitialUsers, fmt::join(outdated, ", ")),
          HealthProblem::Severity::kWarning});
   }
 
@@ -143,13 +142,14 @@ struct NodeSasl::Impl {
     const auto login = own.password_login();
     if (!login || login->by_token) return "";
     if (own.contradicts_plain_users())
-      return fmt::format("its option user_{} is missing or has another password; correct this node's file",
-                         login->user);
+      return fmt::format(
+          "its option user_{} is missing or has a different password; correct this node's configuration file",
+          login->user);
     const auto hash = crypto::scram_hash_of(own.mechanism());
     const Match match = hash ? compare(*hash, login->user, login->password) : Match::kSame;
     if (match == Match::kOtherPassword)
-      return "that user has another password; correct this node's file, or if all nodes report this, run: "
-             "tributary user passwd " +
+      return "that user has a different password; correct this node's configuration file, or if all nodes "
+             "report this, run: tributary user passwd " +
              login->user;
     // Controllers also admit the login in their own file.
     if (match == Match::kSame || own.is_of_controllers()) return "";
@@ -162,7 +162,7 @@ struct NodeSasl::Impl {
       const auto next = own->successor(*node.values);
       const std::string fault = next && newest && fault_of(*own).empty() ? fault_of(**next) : "";
       if (!fault.empty())
-        return fmt::format("this node would log in at listener {} as {}, but {}", own->listener(),
+        return fmt::format("this node would authenticate on listener {} as {}, but {}", own->listener(),
                            (*next)->password_login()->user, fault);
     }
     return "";
@@ -180,7 +180,7 @@ struct NodeSasl::Impl {
       const bool has_worked = own->is_of_controllers() && !own->has_changed();
       node.problems.raise(
           {std::string(kOwnLogin), own->listener(),
-           fmt::format("this node's next connections to listener {} {} fail: it logs in as {}, but {}",
+           fmt::format("this node's next connections to listener {} {} fail: it authenticates as {}, but {}",
                        own->listener(), has_worked ? "may" : "will", own->password_login()->user, fault),
            node.is_single_node || has_worked ? HealthProblem::Severity::kWarning
                                              : HealthProblem::Severity::kUnhealthy});
@@ -196,8 +196,8 @@ struct NodeSasl::Impl {
       if (name.find("sasl.") != std::string::npos) names.push_back(name);
     if (std::exchange(dynamic_names, names) == names || names.empty()) return;
     spdlog::warn(
-        "the cluster's metadata sets {}, but this broker reads SASL settings only from its files: set them "
-        "there",
+        "the cluster's metadata sets {}, but this broker reads SASL settings only from its configuration "
+        "files: set them there",
         fmt::join(names, ", "));
   }
 
@@ -271,9 +271,10 @@ void NodeSasl::reload(const std::string& objection) {
   problems.clear(Impl::kRefusedLogins);
   const auto note = [&](const Status& done) {
     if (done) return;
-    problems.raise({std::string(Impl::kRefusedLogins), "",
-                    "cannot reload logins, so the previous ones stay: " + done.error().message,
-                    HealthProblem::Severity::kWarning});
+    problems.raise(
+        {std::string(Impl::kRefusedLogins), "",
+         "cannot reload the SASL credentials, so the previous ones stay in use: " + done.error().message,
+         HealthProblem::Severity::kWarning});
   };
   const std::string lockout = impl_->find_lockout();
   impl_->is_reload_held = !lockout.empty() && objection.empty();

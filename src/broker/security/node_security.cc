@@ -88,7 +88,7 @@ void NodeSecurity::report(MetricSink& sink) const {
   sink.counter("tributary_network_tls_handshakes_total", "TLS handshakes that have succeeded.", {},
                static_cast<double>(handshakes));
   sink.counter("tributary_network_refused_logins_total",
-               "Connections closed because of their TLS handshake or their login.", {},
+               "Connections closed because the TLS handshake or authentication failed.", {},
                static_cast<double>(refusals));
   node_.access_control->audit.report(sink);
   node_.anonymous_clients->report(sink);

@@ -33,14 +33,15 @@ std::optional<ScramCredential> stored_credential(const control::ImagePtr& image,
 Result<sasl::JaasOptions> initial_users(const config::Values& values) {
   const auto refuse = [](std::string_view why) {
     return fail(Errc::kInvalidArgument,
-                fmt::format("{}: {}. Its form is NAME=\"PASSWORD\" NAME=\"PASSWORD\"", kInitialUsers, why));
+                fmt::format("{}: {}. The format is NAME=\"PASSWORD\" NAME=\"PASSWORD\"", kInitialUsers, why));
   };
   auto users = sasl::parse_jaas_options(values.get_string(kInitialUsers));
   if (!users) return refuse(users.error().message);
   for (const auto& [name, password] : *users) {
     if (name.empty() || name.size() > security::kLongestUserName || password.empty() ||
         !std::ranges::all_of(name, [](char c) { return c >= ' ' && c < 0x7F; }) || name.starts_with(','))
-      return refuse("each user needs a name in ASCII and a password, and only blanks stand between users");
+      return refuse(
+          "each user needs an ASCII name and a password, and users must be separated by spaces only");
   }
   return users;
 }

@@ -89,7 +89,7 @@ int32_t Access::operations_on(AclResource resource) const {
 std::string Access::lack_of(AclOperation on_cluster) const {
   const std::string principal = security::shown(caller_->principal.text);
   if (on_cluster == AclOperation::kClusterAction) return locked_out_text(principal);
-  if (image_ == nullptr) return "This node serves only super users until it has loaded the access rules.";
+  if (image_ == nullptr) return "This node serves only super users until it has loaded the ACLs.";
   return fmt::format("{} lacks {} on the cluster.", principal, name_of(on_cluster));
 }
 

@@ -33,10 +33,11 @@ void AnonymousClients::report(MetricSink& sink) const {
   const Lock lock(mutex_);
   for (const auto& [key, client] : clients_) {
     const Labels labels = {{"listener", key[0]}, {"host", key[1]}, {"client_id", key[2]}};
-    sink.gauge("tributary_anonymous_connections", "Open connections that have sent requests without a login.",
-               labels, static_cast<double>(client.token.use_count() - 1));
+    sink.gauge("tributary_anonymous_connections",
+               "Open connections that have sent requests without authentication.", labels,
+               static_cast<double>(client.token.use_count() - 1));
     sink.counter("tributary_anonymous_connections_total",
-                 "Connections that have sent requests without a login.", labels,
+                 "Connections that have sent requests without authentication.", labels,
                  static_cast<double>(client.connections));
   }
 }

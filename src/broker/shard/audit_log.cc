@@ -33,10 +33,10 @@ std::string next_step(const AuditLog::Attempt& attempt, const security::Decision
   if (attempt.operation == security::AclOperation::kClusterAction)
     return "; if this is a node: " + locked_out_text(shown(principal));
   if (decision.reason == Reason::kRulesNotLoaded)
-    return "; until the rules are loaded, only super users are served";
-  if (decision.rule != nullptr) return "; this rule forbids it: " + to_text(*decision.rule);
+    return "; until the ACLs are loaded, only super users are served";
+  if (decision.rule != nullptr) return "; this ACL denies it: " + to_text(*decision.rule);
   if (attempt.operation == security::AclOperation::kIdempotentWrite)
-    return "; WRITE on any topic would do as well";
+    return "; WRITE on any topic is also sufficient";
   const std::string command = granting_command(principal, attempt.operation, attempt.resource);
   if (command.empty()) return "";
   // The first rule closes the resource, also for what else this user does with it.
@@ -50,7 +50,7 @@ uint64_t hash_of(const security::Caller& caller) {
 }
 
 std::string locked_out_text(std::string_view principal) {
-  return fmt::format("nodes log in as {}, which is not in super.users", principal);
+  return fmt::format("nodes authenticate as {}, which is not in super.users", principal);
 }
 
 bool LineLimit::admits(uint64_t caller, uint64_t event, int64_t now_ms) {
@@ -107,9 +107,10 @@ void AuditLog::leave_out() {
   constexpr std::chrono::seconds kCountAfter{5};
   if (left_out_.fetch_add(1) > 0) return;
   net::post_after(control_, kCountAfter, [this] {
-    write_audit_line(spdlog::level::warn,
-                     fmt::format("{} more denials were left out, because they repeat or come too quickly",
-                                 left_out_.exchange(0)));
+    write_audit_line(
+        spdlog::level::warn,
+        fmt::format("{} more denials were not logged, because they are repeated or exceed the rate limit",
+                    left_out_.exchange(0)));
   });
 }
 
@@ -126,12 +127,11 @@ void AuditLog::note_changes(const security::Caller* caller, std::string_view cli
 }
 
 void AuditLog::report(MetricSink& sink) const {
-  sink.counter("tributary_acl_denials_total",
-               "Operations that the access rules have denied; the audit log names them.", {},
+  sink.counter("tributary_acl_denials_total", "Operations denied by ACLs; the audit log lists them.", {},
                static_cast<double>(denials_.value()));
   sink.counter(
       "tributary_acl_allowed_by_default_total",
-      "Operations that would be denied without allow.everyone.if.no.acl.found; the audit log names them.", {},
+      "Operations that would be denied without allow.everyone.if.no.acl.found; the audit log lists them.", {},
       static_cast<double>(allowed_by_default_.value()));
 }
 

@@ -25,7 +25,7 @@ struct Changes {
   void add(ErrorCode outcome, std::string text) {
     if (outcome == ErrorCode::kNone) texts.push_back(std::move(text));
     if (outcome == ErrorCode::kNotController || outcome == ErrorCode::kRequestTimedOut)
-      texts.push_back(fmt::format("perhaps {} (the answer was {})", text, error_name(outcome)));
+      texts.push_back(fmt::format("perhaps {} (the response was {})", text, error_name(outcome)));
   }
   std::vector<std::string> texts;
 };
@@ -248,14 +248,14 @@ void list(const DeleteShareGroupOffsetsRequest& request, const DeleteShareGroupO
 void list(const CreateAclsRequest& request, const CreateAclsResponse& response, Changes& changes) {
   for (size_t i = 0; i < std::min(request.creations.size(), response.results.size()); ++i)
     changes.add(response.results[i].error_code,
-                "added the rule " + to_text(control::rule_in(request.creations[i])));
+                "added the ACL " + to_text(control::rule_in(request.creations[i])));
 }
 
 void list(const DeleteAclsRequest&, const DeleteAclsResponse& response, Changes& changes) {
   for (const auto& result : response.filter_results) {
-    if (result.error_code != ErrorCode::kNone) changes.add(result.error_code, "removed rules");
+    if (result.error_code != ErrorCode::kNone) changes.add(result.error_code, "removed ACLs");
     for (const auto& rule : result.matching_acls)
-      changes.add(rule.error_code, "removed the rule " + to_text(control::rule_in(rule)));
+      changes.add(rule.error_code, "removed the ACL " + to_text(control::rule_in(rule)));
   }
 }
 

@@ -15,7 +15,7 @@ void HealthProblems::clear(std::string_view kind, std::string_view subject) {
   const Lock lock(mutex_);
   const auto found = problems_.find({std::string(kind), std::string(subject)});
   if (found == problems_.end()) return;
-  spdlog::info("this problem has ended: {}", found->second.text);
+  spdlog::info("this problem is resolved: {}", found->second.text);
   problems_.erase(found);
 }
 

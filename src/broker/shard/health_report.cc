@@ -68,7 +68,7 @@ reports::Parts health_report(const HealthProblems& problems, const config::Value
     for (size_t i = 0; i < listed; ++i) entries.push_back(problem_json(group[i]));
     if (listed == group.size()) continue;
     const std::string more =
-        fmt::format("{} more of this kind; the node's log names them", group.size() - listed);
+        fmt::format("{} more of this kind; the node's log lists them", group.size() - listed);
     entries.push_back(problem_json({key.first, "", more, key.second}));
   }
   return entries;
@@ -77,7 +77,7 @@ reports::Parts health_report(const HealthProblems& problems, const config::Value
 void collect_health(MetricSink& sink, const HealthProblems& problems) {
   for (const auto& [key, group] : by_kind_and_severity(problems)) {
     sink.gauge("tributary_health_problems",
-               "Problems that hold this node up; its log and tributary cluster health describe them.",
+               "Current health problems of this node; its log and tributary cluster health describe them.",
                {{"kind", key.first}, {"severity", severity_name(key.second)}},
                static_cast<double>(group.size()));
   }

@@ -134,10 +134,11 @@ void QuotaMeters::report(MetricSink& sink) const {
     const Labels labels = {{"quota", security::kQuotaKeys[static_cast<size_t>(group.kind)]},
                            {"user", user},
                            {"client_id", client_id}};
-    sink.counter("tributary_quota_pauses_total", "Pauses that a quota has imposed.", labels,
-                 static_cast<double>(meter->pauses.value()));
-    sink.counter("tributary_quota_paused_seconds_total", "The length of the pauses that a quota has imposed.",
-                 labels, static_cast<double>(meter->paused_ms.value()) / 1000);
+    sink.counter("tributary_quota_pauses_total", "Number of times that a quota has throttled a client.",
+                 labels, static_cast<double>(meter->pauses.value()));
+    sink.counter("tributary_quota_paused_seconds_total",
+                 "Total time for which a quota has throttled clients.", labels,
+                 static_cast<double>(meter->paused_ms.value()) / 1000);
   }
 }
 

@@ -28,7 +28,7 @@ Request::~Request() {
   // Any thread may destroy the request, together with work that could not be finished.
   Shard& home = shard();
   home.post([connection = std::move(connection_)] {
-    connection->close("the broker dropped a request without an answer");
+    connection->close("the broker dropped a request without a response");
   });
 }
 

@@ -156,7 +156,7 @@ void Shard::accept(Descriptor socket, const boost::asio::ip::tcp::endpoint& peer
   const int64_t pause_ms = listener.for_controllers ? 0 : charge_connection(*this, connection->caller().host);
   if (pause_ms > 0)
     connection->close_after(std::chrono::milliseconds(std::min(pause_ms, kLongestHoldMs)),
-                            "its address is above its quota connection_creation_rate");
+                            "its IP address has exceeded the connection_creation_rate quota");
 }
 
 // ---- partitions

@@ -30,7 +30,7 @@ void show_share_states(MetricSink& sink, const ShareStateService& service) {
     return total;
   };
   sink.counter("kafka_server_share_coordinator_metrics_write_total",
-               "Writes of share partitions that this broker's share coordinators got.", {},
+               "Share partition state writes received by this broker's share coordinators.", {},
                sum(&Probe::writes));
   sink.counter("tributary_share_state_records_total", "Records appended to __share_group_state.", {},
                sum(&Probe::records));
@@ -42,10 +42,11 @@ void show_share_states(MetricSink& sink, const ShareStateService& service) {
   sink.gauge("tributary_share_state_keys", "Share partitions whose state this broker coordinates.", {},
              sum(&Probe::keys));
   sink.counter("tributary_share_state_retries_total",
-               "Requests that this broker sent again because a share coordinator could not answer.", {},
+               "Requests that this broker retried because a share coordinator was unavailable.", {},
                sum(&Probe::retries));
   sink.counter("tributary_share_state_failures_total",
-               "Requests to share coordinators that this broker gave up.", {}, sum(&Probe::failures));
+               "Requests to share coordinators that this broker stopped retrying.", {},
+               sum(&Probe::failures));
   show_runtime(sink, service.node, service.kind.view);
 }
 

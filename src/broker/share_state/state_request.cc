@@ -90,7 +90,7 @@ void StateRequest::answer(const Uuid& topic, int32_t partition, share::Outcome o
 void StateRequest::fail(wire::ErrorCode error) {
   for (const auto& [place, item] : std::exchange(items_, {})) {
     for (const share::Done& done : item.waiting)
-      done({error, "The share coordinator's broker does not answer."});
+      done({error, "The share coordinator's broker is unresponsive."});
   }
 }
 

@@ -29,7 +29,7 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
       return give_up(fmt::format("the topic {} is being created", topic));
     }
     const replica::Partition* source = shard_.find_partition(key_.topic, key_.partition);
-    if (source == nullptr) return give_up("the partition has left this broker");
+    if (source == nullptr) return give_up("this broker no longer has the partition");
     source_ = source->name().topic;
     if (source_ == topic) return done_(failed_);  // they are dead letters already, and would multiply
     settings_.copies_records ? read(*source) : send();
@@ -88,12 +88,12 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
       return send();
     }
     if (error != wire::ErrorCode::kNone)
-      return give_up(fmt::format("{} answers {}{}{}", settings_.dead_letter_topic, wire::error_name(error),
+      return give_up(fmt::format("{} returned {}{}{}", settings_.dead_letter_topic, wire::error_name(error),
                                  why.empty() ? "" : ": ", why));
     if (form_ == share::LetterForm::kOneBare && shard_.node().storage_log.allow(shard_.now_ns()))
       spdlog::warn(
-          "the dead letter for offset {} of {}-{} has no key and no value, because the record is too large "
-          "for the max.message.bytes of {}",
+          "the dead-letter record for offset {} of {}-{} has no key and no value, because the record is too "
+          "large for the max.message.bytes of {}",
           written.front().first, source_, key_.partition, settings_.dead_letter_topic);
     for (const share::Failed& some : written)
       shard_.shares().probe().dead_letters.add_unshared(static_cast<uint64_t>(some.last - some.first) + 1);
@@ -140,7 +140,7 @@ void DeadLetters::create(const std::string& topic) {
           const auto& result = made->topics.front();
           if (result.error_code != wire::ErrorCode::kNone &&
               result.error_code != wire::ErrorCode::kTopicAlreadyExists)
-            spdlog::warn("cannot create {} for dead letters: {}", *name,
+            spdlog::warn("cannot create the dead-letter topic {}: {}", *name,
                          result.error_message.value_or(wire::error_name(result.error_code)));
         });
   });

@@ -24,7 +24,7 @@ class LetterAppend final : public replica::AppendObserver, public std::enable_sh
       validated = demand->validate_at_once(letters_.batch, partition->log().config(), now);
       if (!validated)
         return end(wire::ErrorCode::kInvalidRecord,
-                   "a record names an unknown schema; see schema.validation.*");
+                   "a record refers to an unknown schema; see schema.validation.*");
     }
     Intake intake(*partition);
     const auto staged = partition->append(letters_.batch, replica::Acks::kAll, now, shared_from_this(), 0,

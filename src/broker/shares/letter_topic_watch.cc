@@ -21,10 +21,9 @@ void LetterTopicWatch::follow(const control::ImagePtr& image) {
   if (compacted == topics_.end()) return node_.problems.clear(kCompacted);
   node_.problems.raise(
       {kCompacted, "",
-       fmt::format(
-           "topic {0} takes dead letters but is compacted, so it keeps only the last letter of each key. "
-           "To keep all, run: tributary topic alter-config {0} --set cleanup.policy=delete",
-           *compacted),
+       fmt::format("dead-letter topic {0} is compacted, so it keeps only the last record of each key. To "
+                   "keep all records, run: tributary topic alter-config {0} --set cleanup.policy=delete",
+                   *compacted),
        HealthProblem::Severity::kWarning});
 }
 

@@ -18,9 +18,9 @@ template <typename Message>
 share::Refusal check_share_request(const Request& request, const Message& message) {
   constexpr size_t kLongestMemberId = 36;
   if (control::level_of(*request.shard().image(), control::kShareVersionFeature) == 0)
-    return {
-        wire::ErrorCode::kUnsupportedVersion,
-        "Share groups are off, because the cluster has share.version=0. Run `tributary feature upgrade`."};
+    return {wire::ErrorCode::kUnsupportedVersion,
+            "Share groups are disabled, because the cluster has share.version=0. Run `tributary feature "
+            "upgrade`."};
   if (message.group_id.value_or("").empty())
     return {wire::ErrorCode::kInvalidRequest, "The group id is empty."};
   if (!request.authorize(AclOperation::kRead, AclResource::group(*message.group_id)))
@@ -40,7 +40,7 @@ std::string_view add_acks(const std::vector<AckBatch>& batches, share::AckType h
     const Offset after = acks.empty() ? -1 : acks.back().last;
     if (batch.first_offset <= after || batch.last_offset < batch.first_offset ||
         batch.last_offset == INT64_MAX)
-      return "The offsets of acknowledgements must ascend.";
+      return "Acknowledged offsets must be in ascending order.";
     if (types.size() != 1 && std::ssize(types) != batch.last_offset - batch.first_offset + 1)
       return "Acknowledgements need one type, or one for each offset.";
     for (Offset offset = batch.first_offset; const int8_t number : types) {

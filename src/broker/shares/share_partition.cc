@@ -107,7 +107,9 @@ void SharePartition::check_state() {
 // ---- changes
 
 void SharePartition::acknowledge(share::Holder holder, std::span<const share::Ack> acks, Stored stored) {
-  const share::Refusal not_held{wire::ErrorCode::kInvalidRecordState, "The partition has been loaded anew."};
+  const share::Refusal not_held{wire::ErrorCode::kInvalidRecordState,
+                                "The share partition is being reloaded, so this member no longer holds these "
+                                "records. Unacknowledged records will be delivered again."};
   const share::Terms now = terms();
   const auto applied = window_ ? window_->acknowledge(holder, acks, now) : tl::unexpected(not_held);
   if (!applied) return tell({std::move(stored)}, applied.error());
@@ -244,8 +246,9 @@ void SharePartition::dead_letters_written(const Result<std::vector<share::Failed
   if (letter_pause_ >= std::chrono::seconds(1))
     shard().node().problems.raise(
         {std::string(kDeadLettersBlocked), key_.text(),
-         fmt::format("share group {:?} cannot write its dead letters of {}-{}, and will stop there: {}",
-                     key_.group, partition_->name().topic, key_.partition, written.error().message),
+         fmt::format(
+             "share group {:?} cannot write its dead-letter records for {}-{}, and will stop there: {}",
+             key_.group, partition_->name().topic, key_.partition, written.error().message),
          HealthProblem::Severity::kWarning});
   letter_retry_ = shard().timers().after(letter_pause_, if_alive([](SharePartition& self) {
                                            self.letter_retry_.cancel();

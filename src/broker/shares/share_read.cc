@@ -18,7 +18,7 @@ void for_each_share_batch(ByteView bytes, Visit visit) {
 void find_time_in_log(Shard& shard, const Uuid& topic, int32_t index, TimestampMs time,
                       std::function<void(Result<Offset>)> done) {
   const replica::Partition* partition = shard.find_partition(topic, index);
-  if (partition == nullptr) return done(fail(Errc::kNotFound, "the partition has left this broker"));
+  if (partition == nullptr) return done(fail(Errc::kNotFound, "this broker no longer has the partition"));
   const Offset end = partition->high_watermark();
   auto lookup = partition->log().plan_timestamp_lookup(time, end);
   if (!lookup) return done(tl::unexpected(lookup.error()));

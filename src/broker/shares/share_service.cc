@@ -36,10 +36,11 @@ void ShareService::show(MetricSink& sink) const {
   acknowledged("renew", &ShareProbe::renewed);
   sink.counter("tributary_share_expired_locks_total", "Records that were not acknowledged in time.", {},
                sum(&ShareProbe::expired_locks));
-  sink.counter("tributary_share_dead_letters_total", "Dead letters that were written for share groups.", {},
-               sum(&ShareProbe::dead_letters));
-  sink.gauge("tributary_share_partitions", "Pairs of a share group and a partition that this broker serves.",
-             {}, sum(&ShareProbe::partitions));
+  sink.counter("tributary_share_dead_letters_total",
+               "Dead-letter records that were written for share groups.", {}, sum(&ShareProbe::dead_letters));
+  sink.gauge("tributary_share_partitions",
+             "Share partitions (pairs of a share group and a partition) that this broker serves.", {},
+             sum(&ShareProbe::partitions));
   const Lock lock(mutex_);
   sink.gauge("tributary_share_sessions", "Open share sessions.", {}, static_cast<double>(sessions_.size()));
 }

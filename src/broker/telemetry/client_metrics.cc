@@ -43,7 +43,7 @@ Result<telemetry::Pushed> read_push(const wire::PushTelemetryRequest& message,
   std::vector<uint8_t> plain;
   const Status unpacked = wire::decompress(codec, message.metrics, plain, most_bytes);
   if (!unpacked && unpacked.error().code == Errc::kTooLarge)
-    return fail(Errc::kTooLarge, "they are larger than telemetry.max.bytes; subscribe to fewer");
+    return fail(Errc::kTooLarge, "they are larger than telemetry.max.bytes; subscribe to fewer metrics");
   TRIBUTARY_TRY(unpacked);
   return read_otlp(plain, demand);
 }
@@ -142,7 +142,7 @@ wire::ErrorCode ClientMetrics::take(const wire::PushTelemetryRequest& message,
   auto pushed = read_push(message, demand, limits_.push_bytes);
   if (!pushed) {
     if (log_.allow(node_.clock.monotonic_ns()))
-      spdlog::warn("refused the metrics of client {:?} at {}: {}", sender.client_id, sender.host,
+      spdlog::warn("rejected the metrics of client {:?} at {}: {}", sender.client_id, sender.host,
                    pushed.error().message);
     return wire::ErrorCode::kInvalidRecord;
   }

@@ -76,7 +76,7 @@ void ClientMetrics::show(MetricSink& sink) {
   for (const telemetry::ReportPtr& client : current_reports()) show_client(sink, *client);
   const Lock lock(mutex_);
   sink.gauge("kafka_server_client_metrics_instance_count",
-             "Clients that have lately asked which metrics to push.", {},
+             "Clients that have recently asked which metrics to push.", {},
              static_cast<double>(clients_.size()));
   sink.gauge("tributary_client_series", "Series of clients that this broker keeps; see telemetry.max.series.",
              {}, static_cast<double>(clients_.series()));
@@ -84,11 +84,10 @@ void ClientMetrics::show(MetricSink& sink) {
   for (const auto& [reason, count] : {std::pair{"too_many_clients", dropped.clients},
                                       {"too_many_series", dropped.series},
                                       {"unwanted", dropped.unwanted}})
-    sink.counter(
-        "tributary_client_metrics_dropped_total",
-        "Clients and series beyond the limits, and metrics without a subscription or of another type "
-        "than gauge and sum.",
-        {{"reason", reason}}, static_cast<double>(count));
+    sink.counter("tributary_client_metrics_dropped_total",
+                 "Dropped client telemetry: clients and series over the limits, and metrics that have no "
+                 "subscription or are neither a gauge nor a sum.",
+                 {{"reason", reason}}, static_cast<double>(count));
 }
 
 }  // namespace tributary::broker

@@ -101,15 +101,15 @@ void show_transactions(MetricSink& sink, const TransactionService& service) {
   sink.counter("tributary_transaction_aborts_total", "Aborted transactions.", {}, sum(&Probe::aborts));
   sink.counter("tributary_transaction_timeouts_total", "Transactions that were aborted after their timeout.",
                {}, sum(&Probe::timeouts));
-  sink.counter("tributary_transaction_expired_ids_total", "Transactional ids that expired.", {},
+  sink.counter("tributary_transaction_expired_ids_total", "Transactional IDs that expired.", {},
                sum(&Probe::expired_ids));
   sink.counter("tributary_transaction_marker_retries_total",
-               "Markers that a partition did not take; they are sent again.", {},
+               "Transaction markers that a partition did not accept; they are retried.", {},
                sum(&Probe::marker_retries));
   sink.counter("tributary_transaction_refused_ids_total",
-               "Requests refused because their coordinator has too many unfinished transactions.", {},
+               "Requests rejected because their coordinator has too many unfinished transactions.", {},
                sum(&Probe::refused_ids));
-  sink.gauge("tributary_transaction_cached_ids", "Transactional ids in memory.", {}, sum(&Probe::cached_ids));
+  sink.gauge("tributary_transaction_cached_ids", "Transactional IDs in memory.", {}, sum(&Probe::cached_ids));
   sink.gauge("tributary_transactions_unfinished", "Transactions that are open or wait for their markers.", {},
              sum(&Probe::unfinished));
   show_runtime(sink, service.node, service.view);

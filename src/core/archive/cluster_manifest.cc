@@ -20,7 +20,7 @@ Result<std::string> read_newest(ObjectStore& store, const std::string& cluster_i
   if (newest.empty()) return "";
   TRIBUTARY_ASSIGN(const auto content, store.get(newest, 0, kLargest));
   if (!read_json(as_text(content)).is_array())
-    return fail(Errc::kCorruption, fmt::format("{} is damaged: expected a JSON array", newest));
+    return fail(Errc::kCorruption, fmt::format("{} is corrupt: expected a JSON array", newest));
   return std::string(as_text(content));
 }
 

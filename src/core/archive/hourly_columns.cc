@@ -28,7 +28,7 @@ Result<formats::ValueSchema> widen(formats::MergedColumns& merged, const schema:
 }
 
 tl::unexpected<Error> wait_for_schema(std::string_view name, const Error& why) {
-  return fail(Errc::kBusy, fmt::format("they wait for the schema {}: {}", name, why.message));
+  return fail(Errc::kBusy, fmt::format("waiting for the schema {}: {}", name, why.message));
 }
 
 }  // namespace
@@ -193,7 +193,7 @@ void RegisteredColumns::leave_out(const schema::SchemaName& name, const Error& w
 }
 
 Status RegisteredColumns::pass_over(const schema::SchemaName& name) {
-  leave_out(name, {Errc::kTooLarge, "the records name too many schemas"});
+  leave_out(name, {Errc::kTooLarge, "the records refer to too many schemas"});
   return {};
 }
 

@@ -29,7 +29,8 @@ Result<HourlyDecision> read_decision(ObjectStore& store, const std::string& key)
   if (!re2::RE2::FullMatch(std::string(as_text(content)), kNumbers, &decision.from, &decision.until,
                            &decision.list_from, &epoch, &inherited) ||
       decision.until <= decision.from || decision.list_from > decision.from)
-    return fail(Errc::kCorruption, fmt::format("{} does not have the offsets of a group", key));
+    return fail(Errc::kCorruption,
+                fmt::format("{} does not contain a valid offset range for hourly files", key));
   if (const auto number = parse_number<int32_t>(epoch)) decision.epoch = LeaderEpoch{*number};
   decision.is_inherited = decision.is_done = !inherited.empty();
   const auto place = parse_number<Offset>(std::string_view(key).substr(key.rfind('/') + 1));
@@ -213,8 +214,9 @@ Result<std::optional<HourlyDecision>> last_decision(ObjectStore& store, const Pa
   const std::string& key = newest.objects[0].key;
   // Without its decision, a note that the files are done cannot say how far they reach.
   if (key.ends_with(kDone))
-    return fail(Errc::kCorruption,
-                fmt::format("the object beside {} is missing; put it back, or delete this one too", key));
+    return fail(Errc::kCorruption, fmt::format("the object that belongs to the marker {} is missing; restore "
+                                               "the object, or delete the marker too",
+                                               key));
   TRIBUTARY_ASSIGN(HourlyDecision decision, read_decision(store, key));
   if (newest.objects.size() > 1 && newest.objects[1].key == key + std::string(kDone)) decision.is_done = true;
   return decision;

@@ -49,8 +49,8 @@ bool has_hole(const Timeline& timeline, Offset from, Offset end) {
 
 Status wait_at_gap(const HourlyTarget& target, const PartitionAddress& address, const OffsetRange& gap) {
   return fail(Errc::kNotFound,
-              fmt::format("there is a gap: {} are missing below {} in {}. Put the objects back, or run "
-                          "'tributary archive verify {} --accept-gaps' to go on without them",
+              fmt::format("there is a gap: {} are missing under {} in {}. Restore the objects, or run "
+                          "'tributary archive verify {} --accept-gaps' to continue without them",
                           to_string(gap), address.prefix(), target.store.name(), address.topic));
 }
 
@@ -162,7 +162,8 @@ std::optional<OffsetRange> HourlyPartition::first_open_gap(const SegmentListing&
     const std::vector<OffsetRange> open = without({gap}, stored.accepted);
     const bool waits = !open.empty() && !turn_.is_deleted;
     if (gap.until > reported_until_)
-      target_.on_gap(address_, gap, waits ? "hourly files wait for them" : "hourly files go on without them");
+      target_.on_gap(address_, gap,
+                     waits ? "hourly files wait for them" : "hourly files continue without them");
     reported_until_ = std::max(reported_until_, gap.until);
     if (waits) return open.front();
   }
@@ -277,7 +278,7 @@ Status HourlyPartition::remake_own(Offset offset, const std::set<std::string>& w
     for (Offset next = decision.from; next < decision.until; next = timeline.find(next)->until) {
       if (timeline.find(next) == nullptr || timeline.find(next)->from > next)
         return fail(Errc::kNotFound,
-                    fmt::format("the archive no longer has offset {} below {}", next, address_.prefix()));
+                    fmt::format("the archive no longer has offset {} under {}", next, address_.prefix()));
     }
     RegisteredColumns registered;
     TRIBUTARY_TRY(make_files(timeline, decision, registered, [&](const HourlyFiles& made) -> Status {

@@ -16,10 +16,9 @@ std::set<Offset> abort_markers_in(std::span<const storage::AbortedTransaction> a
 }
 
 tl::unexpected<Error> lacks_abort(std::string_view key, Offset marker) {
-  return fail(Errc::kCorruption,
-              fmt::format("the .txnindex beside {} is missing or damaged: it lacks the transaction that was "
-                          "aborted at offset {}",
-                          key, marker));
+  return fail(Errc::kCorruption, fmt::format("the .txnindex of {} is missing or corrupt: it does not list "
+                                             "the transaction that was aborted at offset {}",
+                                             key, marker));
 }
 
 // Takes the producer of a marker out of `open`. Fails if the marker aborts its records and is not in
@@ -56,12 +55,12 @@ Status check_length(std::string_view key, const SegmentObject& object, ByteView 
   for (size_t position = 0; position < content.size();) {
     const auto batch = wire::BatchView::parse(content.subspan(position));
     if (!batch || batch->last_offset() < next || batch->last_offset() >= object.next)
-      return fail(Errc::kCorruption, fmt::format("{} is damaged at position {}", key, position));
+      return fail(Errc::kCorruption, fmt::format("{} is corrupt at position {}", key, position));
     next = batch->next_offset();
     position += batch->size();
   }
   if (next == object.next) return {};
-  return fail(Errc::kCorruption, fmt::format("{} is damaged: it ends after {} bytes, and lacks {}", key,
+  return fail(Errc::kCorruption, fmt::format("{} is corrupt: it ends after {} bytes, and is missing {}", key,
                                              content.size(), to_string(OffsetRange{next, object.next})));
 }
 

@@ -292,7 +292,7 @@ Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAdd
   while (end < batches.size()) {
     const auto batch = wire::BatchView::parse(ByteView(batches).subspan(end));
     if (!batch || !batch->crc_matches())
-      return fail(Errc::kCorruption, fmt::format("{} is damaged at position {}", key, end));
+      return fail(Errc::kCorruption, fmt::format("{} is corrupt at position {}", key, end));
     next = batch->next_offset();
     if (next > until) break;  // it would overlap what another leader has written there
     end += batch->size();

@@ -27,11 +27,9 @@ Status check_range(ObjectStore& store, const std::string& key, std::string_view 
   const size_t position = content.size() - kLength - 1;
   TRIBUTARY_ASSIGN(const auto part, store.get(key, position, kLength));
   if (as_text(part) == content.substr(position, kLength)) return {};
-  return fail(
-      Errc::kInvalidArgument,
-      fmt::format("the store returns other bytes of {} than it was given; check for a cache or a proxy "
-                  "in front of it",
-                  key));
+  return fail(Errc::kInvalidArgument, fmt::format("the store returns different content for {} than was "
+                                                  "written; check for a cache or a proxy in front of it",
+                                                  key));
 }
 
 Status check_conditional_write(ObjectStore& store, const std::string& key) {
@@ -39,8 +37,8 @@ Status check_conditional_write(ObjectStore& store, const std::string& key) {
       store.put_new(key, as_bytes(std::string_view("A conditional write has replaced this object.")));
   if (!stored) return stored.error().code == Errc::kExists ? Status{} : stored;
   return fail(Errc::kInvalidArgument,
-              fmt::format("the store has ignored the condition and replaced {}, so hourly files can have a "
-                          "record twice after a change of leader; upgrade the store",
+              fmt::format("the store ignored a conditional write and replaced {}, so hourly files can "
+                          "contain duplicate records after a leader change; upgrade the store",
                           key));
 }
 

@@ -28,7 +28,9 @@ Result<TopicColumns> read_own_columns(ObjectStore& store, const HourlyTopic& top
   if (!names || kind.empty() || columns.value > ValueKind::kPositional || columns.revision <= 0)
     return fail(
         Errc::kCorruption,
-        fmt::format("{} is no list of columns; put it back, or delete it to go on with the one before", key));
+        fmt::format(
+            "{} is not a valid list of columns; restore it, or delete it to continue with the previous list",
+            key));
   columns.names = std::move(*names);
   if (columns.value == ValueKind::kPositional) columns.first_schema = rest;
   return columns;

@@ -22,7 +22,7 @@ Result<TopicManifest> parse_manifest(std::string_view text) {
   TopicManifest manifest;
   const json partitions = object.value("partitions", json());
   if (!partitions.is_number_integer())
-    return fail(Errc::kCorruption, "it does not tell the number of partitions");
+    return fail(Errc::kCorruption, "it does not contain the number of partitions");
   manifest.partitions = partitions;
   const json configs = object.value("configs", json::object());
   for (const auto& [name, value] : configs.items())
@@ -49,7 +49,7 @@ Status take_manifest(ObjectStore& store, const std::vector<std::string>& keys, A
       topic.has_manifest = true;
       break;
     }
-    if (topic.damage.empty()) topic.damage = fmt::format("{} is damaged: {}", key, manifest.error().message);
+    if (topic.damage.empty()) topic.damage = fmt::format("{} is corrupt: {}", key, manifest.error().message);
   }
   return {};
 }

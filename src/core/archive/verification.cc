@@ -115,7 +115,7 @@ Status check_records(ObjectStore& store, const PartitionAddress& address, const 
   for (ByteView rest = content.batches; !rest.empty();) {
     const auto batch = wire::BatchView::parse(rest);
     if (batch->base_offset() < next || batch->last_offset() < object.first)
-      return fail(Errc::kCorruption, fmt::format("{}{} is damaged: its offsets are out of order",
+      return fail(Errc::kCorruption, fmt::format("{}{} is corrupt: its offsets are out of order",
                                                  address.prefix(), object.name()));
     next = batch->next_offset();
     rest = rest.subspan(batch->size());
@@ -131,12 +131,11 @@ Status check_settings(ObjectStore& store, const std::string& key, bool may_be_lo
   const bool has_partitions =
       settings.is_object() && settings.value("partitions", nlohmann::json()).is_number_integer();
   if (may_be_lost && has_partitions && settings.contains("restoring"))
-    return fail(
-        Errc::kCorruption,
-        fmt::format("{} is of an unfinished restore, which may lack records; verify the source that it names",
-                    key));
+    return fail(Errc::kCorruption, fmt::format("{} belongs to an unfinished restore, which may be missing "
+                                               "records; verify the source that it refers to",
+                                               key));
   if (is_of_cluster ? settings.is_array() : has_partitions) return {};
-  return fail(Errc::kCorruption, fmt::format("{} is damaged: it is not the JSON that brokers store", key));
+  return fail(Errc::kCorruption, fmt::format("{} is corrupt: it is not the JSON that brokers store", key));
 }
 
 }  // namespace tributary::archive

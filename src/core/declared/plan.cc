@@ -95,7 +95,7 @@ class Planner {
     if (missing.step == Step::kCreate && replicas > facts_.brokers) {
       missing.step = Step::kWait;
       missing.reason = fmt::format(
-          "it waits for {} running brokers, and the cluster has {}; start more, or lower its "
+          "it needs {} running brokers, but the cluster has {}; start more brokers, or lower its "
           "replication.factor",
           replicas, facts_.brokers);
     }
@@ -129,11 +129,11 @@ class Planner {
     count.topic = &topic;
     const std::string* policy = find_in(actual.settings, kCleanupPolicy);
     if (*topic.partitions < actual.partitions) {
-      forbid(count, "a topic cannot lose partitions; correct the file");
+      forbid(count, "the number of partitions cannot be reduced; correct the file");
     } else if (policy == nullptr || policy->find("compact") != std::string::npos) {
-      forbid(
-          count,
-          "the keys of a compacted topic would move; if you want that, use 'tributary topic add-partitions'");
+      forbid(count,
+             "the keys of a compacted topic would map to different partitions; if you want that, use "
+             "'tributary topic add-partitions'");
     }
   }
 

@@ -24,7 +24,7 @@ int64_t limit_of(std::string_view value) {
 
 std::string_view risk_of(const Facts::Topic& topic, const std::string& setting, const std::string& value) {
   const auto found = topic.settings.find(setting);
-  if (found == topic.settings.end()) return "the cluster does not tell the present value";
+  if (found == topic.settings.end()) return "the cluster does not report the current value";
   const std::string& present = found->second;
   const bool is_lower = limit_of(value) < limit_of(present);
   const auto adds = [&](std::string_view word) {

@@ -43,7 +43,7 @@ std::optional<ColumnNames::Node> read_stored_node(const nlohmann::json& json, si
 }  // namespace
 
 Result<ColumnNames> ColumnNames::parse(std::string_view json) {
-  const auto malformed = fail(Errc::kCorruption, "it is no list of columns");
+  const auto malformed = fail(Errc::kCorruption, "it is not a list of columns");
   const nlohmann::json all = read_json(json);
   if (!all.is_array()) return malformed;
   ColumnNames names;

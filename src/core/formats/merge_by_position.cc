@@ -78,7 +78,7 @@ class ColumnMerge {
     --depth_;
     for (const std::string& symbol : type.symbols) {
       if (symbol != cleaned_name(symbol))
-        return fail(Errc::kUnsupported, "a symbol of an enum is no valid name");
+        return fail(Errc::kUnsupported, "an enum symbol is not a valid name");
       MergedGraph::Column& merged = graph_.columns[column];
       const auto [place, is_added] = merged.places.emplace(symbol, merged.places.size());
       if (is_added) merged.type.symbols.push_back(symbol);

@@ -49,7 +49,7 @@ void Groups::journaled(Group& group, ErrorCode error) {
   const bool has_moved = append_error_for_client(error) == ErrorCode::kNotCoordinator;
   if (!has_moved) {
     environment_.report(
-        fmt::format("cannot write {} bytes of group {:?}, which goes back to its last written state: {}",
+        fmt::format("cannot write {} bytes of group {:?}, which reverts to its last written state: {}",
                     lost.front().bytes, group.id, wire::error_name(error)));
   }
   on_lost_(group);

@@ -8,9 +8,9 @@ namespace tributary::group {
 Checked<void> ModernMembership::upgrade(const Group& group, ConsumerGroup& into) {
   const ClassicGroup& classic = group.classic;
   const auto cannot = [&](std::string_view why) {
-    return refusal(
-        ErrorCode::kGroupIdNotFound,
-        fmt::format("Classic group {} cannot become a consumer group while it runs: {}.", group.id, why));
+    return refusal(ErrorCode::kGroupIdNotFound,
+                   fmt::format("Classic group {} cannot become a consumer group while it is active: {}.",
+                               group.id, why));
   };
   if (!groups_.config().may_upgrade) return cannot("group.consumer.migration.policy forbids it");
   if (!classic.is_consumer()) return cannot("its members are not consumers");

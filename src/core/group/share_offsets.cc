@@ -26,7 +26,7 @@ Checked<void> may_change_offsets(const Group& group) {
     return refusal(ErrorCode::kNonEmptyGroup, "The group is not empty. Stop its members first.");
   if (group.state_work)
     return refusal(ErrorCode::kCoordinatorLoadInProgress,
-                   "Another change of the group's offsets is under way.");
+                   "Another change of the group's offsets is in progress.");
   return {};
 }
 

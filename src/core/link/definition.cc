@@ -85,7 +85,7 @@ Status read_replay(const json* object, const std::string& where, std::optional<R
   std::string topic_id = Uuid{}.to_string();
   TRIBUTARY_TRY(fields.read("topic_id", topic_id));
   const auto id = Uuid::parse(topic_id);
-  if (!id) return wrong(fields.path("topic_id"), "expected the id of a topic");
+  if (!id) return wrong(fields.path("topic_id"), "expected a topic ID");
   replay.topic_id = *id;
   TRIBUTARY_TRY(read_offsets(fields.find("offsets"), fields.path("offsets"), replay));
   TRIBUTARY_TRY(fields.read("from_ms", replay.times.from));
@@ -114,7 +114,8 @@ json replay_json(const ReplayDefinition& replay) {
 
 Status check_span(const Fields& fields, const FlowDefinition& flow) {
   if (flow.replay && (flow.mode != FlowMode::kGather || flow.end || !flow.partitions.empty()))
-    return wrong(fields.path("replay"), "needs mode gather, and neither end nor partitions");
+    return wrong(fields.path("replay"),
+                 "requires mode gather, and cannot be combined with end or partitions");
   const bool takes_all = !flow.end && flow.partitions.empty() && flow.timestamps == Timestamps::kKeep;
   if (flow.mode != FlowMode::kGather && !takes_all)
     return wrong(fields.path("mode"), "must be gather if the flow has end, partitions or timestamps");
@@ -150,7 +151,7 @@ Status check_flow(const Fields& fields, const FlowDefinition& flow) {
                  "must contain {topic}, because a mirror copies one topic only; or name a single topic");
   if (gathers && flow.retention_ms)
     return wrong(fields.path("retention_ms"),
-                 "needs mode mirror; set retention.ms on a gathered topic itself");
+                 "needs mode mirror; set retention.ms on the aggregate topic itself");
   if (!flow.filter.empty()) {
     if (const auto filter = Filter::compile(flow.filter); !filter)
       return wrong(fields.path("filter"), filter.error().message);

@@ -67,7 +67,7 @@ Result<GatherSource*> GatherPartition::add(SourceKey key, std::shared_ptr<const 
                                            GatherCounters& counters) {
   const auto [at, is_new] = sources_.try_emplace(key);
   if (!is_new)
-    return fail(Errc::kExists, fmt::format("{}-{} of cluster {} is already gathered by another flow",
+    return fail(Errc::kExists, fmt::format("{}-{} of cluster {} is already aggregated by another flow",
                                            key.topic, key.partition, key.cluster_id));
   at->second = std::make_unique<GatherSource>(home_, std::move(key), std::move(flow), counters);
   GatherSource& source = *at->second;

@@ -204,10 +204,10 @@ FetchAction GatherSource::begin() const {
   if (!home_.is_known) return {Kind::kStop, -1, "looking for the last copied position in the log"};
   if (forgets_all(home_.partition.log().config()))
     return {Kind::kStop, -1,
-            "the topic's retention deletes records at once, so the position of the copy would be lost"};
+            "the topic's retention deletes records immediately, so the position of the copy would be lost"};
   if (!reason_.empty()) return {Kind::kStop, -1, reason_};
   if (!dead_letters_.empty())
-    return {Kind::kDeadLetter, -1, "records have to be written to the dead letter topic first"};
+    return {Kind::kDeadLetter, -1, "records have to be written to the dead-letter topic first"};
   if (is_done()) return {Kind::kDone, -1, {}};
   if (next_ < 0 || end_ < 0 || (hearing_ && truncation_.is_suspected())) return {Kind::kAskOffsets, -1, {}};
   return {};
@@ -471,7 +471,8 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
     return fail_at(batch, letters.front());
   if (!letters.empty() && batch.last_offset() >= letters_end_) {
     dead_letters_ = write_dead_letters(key_, batch, letters);
-    return {Kind::kDeadLetter, -1, fmt::format("{} records are for the dead letter topic", letters.size())};
+    return {Kind::kDeadLetter, -1,
+            fmt::format("{} records must be written to the dead-letter topic", letters.size())};
   }
   counters_.unparsable.add_unshared(home_.selector.unparsable().count);
   if (flow_->replay) omitted_.unparsable += static_cast<int64_t>(home_.selector.unparsable().count);

@@ -75,8 +75,8 @@ class Fields {
       if (seen_.contains(name)) continue;
       if (is_security(name))
         return wrong(path(name),
-                     "a link holds no secrets; define tributary.credentials.NAME in the brokers' files, and "
-                     "set credentials to that name");
+                     "a link definition cannot contain secrets; define tributary.credentials.NAME in the "
+                     "brokers' configuration files, and set credentials to that name");
       return wrong(path(name), "unknown field");
     }
     return {};
@@ -106,7 +106,7 @@ class Fields {
     TRIBUTARY_TRY(take(name, value, text));
     if (text.empty()) return {};
     const auto parsed = Uuid::parse(text);
-    if (!parsed) return wrong(path(name), fmt::format("\"{}\" is not a topic id", text));
+    if (!parsed) return wrong(path(name), fmt::format("\"{}\" is not a topic ID", text));
     into = *parsed;
     return {};
   }
@@ -114,7 +114,7 @@ class Fields {
               std::map<std::string, std::string>& into) const {
     const auto is_text = [](const nlohmann::json& item) { return item.is_string(); };
     if (!value.is_object() || !std::all_of(value.begin(), value.end(), is_text))
-      return wrong(path(name), "expected an object with texts");
+      return wrong(path(name), "expected an object with string values");
     into = value.get<std::map<std::string, std::string>>();
     return {};
   }
@@ -137,10 +137,10 @@ class Fields {
   // A single text is a list with one element.
   Status take(std::string_view name, const nlohmann::json& value, std::vector<std::string>& into) const {
     const nlohmann::json list = value.is_string() ? nlohmann::json::array({value}) : value;
-    if (!list.is_array()) return wrong(path(name), "it is a list of texts");
+    if (!list.is_array()) return wrong(path(name), "expected a list of strings");
     into.clear();
     for (const nlohmann::json& item : list) {
-      if (!item.is_string()) return wrong(path(name), "it is a list of texts");
+      if (!item.is_string()) return wrong(path(name), "expected a list of strings");
       into.push_back(item.get<std::string>());
     }
     return {};

@@ -22,7 +22,8 @@ using Answer = wire::FetchResponse::PartitionData;
 namespace {
 
 constexpr std::string_view kCannotEndTransactions =
-    "the source lacks the ends of open transactions, and the gap is too short to abort them";
+    "the source no longer has the markers of open transactions, and the gap has too few offsets for abort "
+    "markers";
 
 void shift_batches(MutableBytes batches, const OffsetShifts& shifts) {
   while (const auto batch = wire::BatchView::parse(batches)) {
@@ -92,11 +93,10 @@ FetchAction MirrorPartition::diverge(std::string why, Offset from) {
 // rule that out.
 FetchAction MirrorPartition::go_on_without_comparing() {
   if (shorter_end_)
-    return diverge(
-        fmt::format("the source's log ended at offset {} after it was copied up to {}, and no batch "
-                    "is left to compare: it was probably truncated or created again",
-                    *shorter_end_, next()),
-        *shorter_end_);
+    return diverge(fmt::format("the source's log ended at offset {} after it was copied up to {}, and no "
+                               "batch is left to compare: it was probably truncated or recreated",
+                               *shorter_end_, next()),
+                   *shorter_end_);
   enter(MirrorState::kMirroring);
   return {};
 }
@@ -232,7 +232,7 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
   const bool is_cut = truncation_.is_cut(end < here);
   if (end < here) {
     std::string why = fmt::format(
-        "the source's log ends at offset {}, but was copied up to {}: it was truncated or created again", end,
+        "the source's log ends at offset {}, but was copied up to {}: it was truncated or recreated", end,
         here);
     if (is_cut) return diverge(std::move(why), end);
     shorter_end_ = std::min(end, shorter_end_.value_or(end));
@@ -251,7 +251,8 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
 std::optional<FetchAction> MirrorPartition::lose(const OffsetSpan& gap, const std::string& why) {
   if (lost_ == Lost::kStop) return fail(why);
   if (record_gap(gap)) return std::nullopt;
-  return FetchAction{Kind::kBackOff, -1, why + "; the mirror goes on when the controller has stored that"};
+  return FetchAction{Kind::kBackOff, -1,
+                     why + "; the mirror continues when the controller has recorded the gap"};
 }
 
 FetchAction MirrorPartition::skip_deleted(const OffsetSpan& gap) {
@@ -279,11 +280,11 @@ bool MirrorPartition::has_last_copies(Offset source_start) const {
 }
 
 FetchAction MirrorPartition::keep_last_copies(std::string_view problem) {
-  return fail(fmt::format(
-      "{0}. To copy the partition anew would delete records that only the mirror has. Save them with "
-      "'tributary replay {1} --into TOPIC' and then delete {1}, or end the mirror with 'tributary link "
-      "failover'",
-      problem, partition_.name().topic));
+  return fail(
+      fmt::format("{0}. Resynchronizing the partition would delete records that only the mirror has. Save "
+                  "them with 'tributary replay {1} --into TOPIC' and then delete {1}, or make the mirror "
+                  "writable with 'tributary link failover'",
+                  problem, partition_.name().topic));
 }
 
 FetchAction MirrorPartition::begin_at(Offset source_start, Offset source_end, Offset at_time) {
@@ -311,7 +312,7 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   if (!*same)
     return diverge(
         fmt::format(
-            "the source has other records at offset {} than were copied: it was truncated or created again",
+            "the source has different records at offset {} than were copied: it was truncated or recreated",
             ours->base_offset()),
         ours->base_offset());
   if (theirs->base_offset() <= ours->last_offset()) source_epoch_ = theirs->leader_epoch();
@@ -339,7 +340,8 @@ FetchAction MirrorPartition::take(const Answer& answer) {
   if (partition_.log().emptied_in() == partition_.leader_epoch()) {
     partition_.ask_for_new_epoch();
     return {Kind::kBackOff, -1,
-            "the mirror begins anew and waits for a new leader epoch; if this lasts, restart its leader"};
+            "the mirror is being resynchronized and is waiting for a new leader epoch; if this persists, "
+            "restart the partition leader"};
   }
   if (auto why = guard_.check(answer, next())) return begin_anew(answer, std::move(*why));
   FetchAction action = append(answer);

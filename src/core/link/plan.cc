@@ -81,7 +81,7 @@ std::string Planner::fault_of_source(std::span<const ChosenTopic> topics) {
                ? ""
                : "its source is this cluster itself; only flows with an end can copy from there";
   plan_.is_held = !source_.hold.value_or("").empty();
-  if (plan_.is_held) return "the source is held: " + *source_.hold;
+  if (plan_.is_held) return "the source is awaiting recovery: " + *source_.hold;
   const std::string key = std::string(kLinkedConfigPrefix) + link_.name, noted = setting(key);
   const std::string aim =
       fmt::format("{:08x} ", crc32c(as_bytes(json_text(nlohmann::json{link_.bootstrap, link_.cluster_id}))));
@@ -96,7 +96,7 @@ std::string Planner::fault_of_source(std::span<const ChosenTopic> topics) {
   if (!known.empty() && known != source_.cluster_id && !is_named && std::ranges::none_of(topics, is_restored))
     return fmt::format(
         "the source is cluster {}, but the link copies from cluster {}; restore its topics there, or set the "
-        "link's cluster_id to change over",
+        "link's cluster_id to switch to the new cluster",
         source_.cluster_id, known);
   if (std::string fault = fault_of_incarnation(); !fault.empty()) return fault;
   if (!source_.cluster_id.empty() && noted != aim + source_.cluster_id)
@@ -119,10 +119,10 @@ std::string Planner::fault_of_incarnation() {
   plan_.is_held = true;
   const std::string_view cause =
       source_.incarnation.empty()
-          ? "has started empty and without its archive; give it the archive's settings, and recover it"
+          ? "has started empty and without its archive; configure its archive, and recover it"
       : !archives_match(archives, source_.archives)
-          ? "has started empty, with another bucket or prefix than it had; correct them, and recover it"
-          : "is a cluster that another one has replaced; stop it, or point the link to its successor";
+          ? "has started empty, with a different bucket or prefix than before; correct them, and recover it"
+          : "has been replaced by another cluster; stop it, or point the link to its successor";
   return fmt::format(
       "the source {}. To copy from it as it is, run 'tributary config unset --broker-defaults {}' here",
       cause, key);
@@ -157,7 +157,7 @@ void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {
   if (is_fed_) return;
   const auto refused = plan_.refused.find(planned.into);
   plan_.targets[planned.into].waits_for =
-      refused != plan_.refused.end() ? refused->second : fmt::format("{} is not copied now", chosen.topic);
+      refused != plan_.refused.end() ? refused->second : fmt::format("{} is not being copied", chosen.topic);
 }
 
 // The source lacks a topic, or does not give it to the link.
@@ -187,9 +187,10 @@ void Planner::warn_of_displaced_flows(const ChosenTopic& chosen) {
   for (const auto& [flow, topic] : chosen.displaced) {
     const std::string why =
         first.mode == FlowMode::kMirror
-            ? fmt::format("that is the mirror of {}; give it another name with into", chosen.topic)
+            ? fmt::format("that topic is the mirror of {}; choose another target topic with 'into'",
+                          chosen.topic)
             : fmt::format(
-                  "flow {} does so already; join their filters with 'or', or exclude the topic from one",
+                  "flow {} already does; join their filters with 'or', or exclude the topic from one flow",
                   first.name);
     plan_.warnings.push_back(fmt::format("flow {} does not copy {} into {}, because {}",
                                          link_.flows[flow].name, topic, chosen.into, why));
@@ -202,7 +203,8 @@ void Planner::leave_out(const PlannedTopic& planned) {
   if (!here_.image.find_topic(into)) return;
   if (link_.flows[planned.flow].mode == FlowMode::kGather && account_of(planned) != nullptr) {
     const std::string why = fmt::format(
-        "its source {0} is in a failback; it goes on after 'tributary link promote {1} --topic {0}' there",
+        "its source {0} is failing back; copying continues after you run 'tributary link promote {1} --topic "
+        "{0}' there",
         planned.topic, planned.there.mirror->link);
     wait_for(into, why);
     refuse(into, why);
@@ -212,7 +214,7 @@ void Planner::leave_out(const PlannedTopic& planned) {
   const MirrorTopic* record = here_.mirrors.find(into);
   if (record != nullptr && record->link == link_.name && is_copied(record->state))
     refuse(into,
-           "the source's topic is itself a copy of this cluster's; run 'tributary link failover' in the "
+           "the source topic is itself a copy of this cluster's topic; run 'tributary link failover' in the "
            "cluster that has the newer records");
 }
 
@@ -229,7 +231,7 @@ void Planner::warn_of_idle_flows(std::span<const ChosenTopic> topics) {
       plan_.warnings.push_back(
           fmt::format("flow {} matches no topic of the source (topics: {}); check the pattern{}", flow.name,
                       fmt::join(flow.topics, ", "),
-                      link_.credentials.empty() ? "" : ", and the user's rights at the source"));
+                      link_.credentials.empty() ? "" : ", and the user's permissions at the source"));
   }
 }
 
@@ -238,10 +240,11 @@ void Planner::refuse_left_over() {
   here_.mirrors.for_each([this](const std::string& name, const MirrorTopic& mirror) {
     if (mirror.link != link_.name || !is_copied(mirror.state) || planned_.contains(name)) return;
     if (!here_.image.find_topic(name)) return;
-    refuse(name, source_.topics.contains(mirror.topic)
-                     ? fmt::format("no flow of the link selects the source's topic {} any more", mirror.topic)
-                     : fmt::format("the source has no topic {} any more, or does not show it to this link",
-                                   mirror.topic));
+    refuse(name,
+           source_.topics.contains(mirror.topic)
+               ? fmt::format("no flow of the link selects the source topic {} anymore", mirror.topic)
+               : fmt::format("the source no longer has topic {}, or the link is not authorized to see it",
+                             mirror.topic));
   });
 }
 

@@ -158,7 +158,7 @@ void Planner::miss_source(const AccountName& name, Account& account) {
     wait_for(name.into, fmt::format("the source does not list its topic {}", name.topic));
   if (!last.is_hidden || stored_.waiver.covers(last.gone_ms)) return;
   const std::string why = fmt::format(
-      "the source no longer shows its topic {} to the link's user; grant READ on it there, take it out of "
+      "the source no longer shows its topic {} to the link's user; grant READ on it there, remove it from "
       "the flow, or run 'tributary link waive {}'",
       name.topic, link_.name);
   refuse(name.into, why);
@@ -180,13 +180,13 @@ void Planner::settle_generations(const AccountName& name, Account& account) {
   for (const Generation& one : account.generations) {
     if (one.began_late() && !is_settled(one.late_ms))
       plan_.deleted_sources[name.into] = fmt::format(
-          "its source {} had deleted records when the link first saw it; 'tributary link waive {}' accepts "
-          "that",
+          "its source {} had already deleted records when the link first saw it; 'tributary link waive {}' "
+          "accepts the possible loss",
           name.topic, link_.name);
     if (one.gone_ms == 0 || one.is_hidden) continue;
     plan_.deleted_sources[name.into] = fmt::format(
-        "its source {} (id {}) was deleted before {}, and may have had records that were not copied; "
-        "'tributary link waive {}' accepts that",
+        "its source {} (ID {}) was deleted before {}, and may have had records that were not copied; "
+        "'tributary link waive {}' accepts the possible loss",
         name.topic, one.topic_id.to_string(), to_rfc3339(one.gone_ms), link_.name);
   }
 }

@@ -28,7 +28,7 @@ std::pair<size_t, size_t> readers_of(const FlowDefinition& flow, size_t partitio
 std::string misfit_of(const ReplayDefinition& replay, const SourceTopic& there,
                       const control::TopicImage* topic) {
   if (!replay.topic_id.is_zero() && !there.id.is_zero() && replay.topic_id != there.id)
-    return "the replay's source was deleted and created again; delete the link";
+    return "the replay's source was deleted and recreated; delete the link";
   if (topic != nullptr && std::ssize(topic->partitions) < replay.placement.partitions)
     return fmt::format(
         "it has {} partitions, but the replay was made for {}; delete the link, and replay again",
@@ -101,7 +101,7 @@ std::string Planner::fault_of_target(const PlannedTopic& planned, const control:
   const MirrorTopic* record = here_.mirrors.find(planned.into);
   if (record != nullptr && record->is_restoring()) return "waiting until it is restored from the archive";
   if (record != nullptr && record->state != MirrorTopicState::kPromoted)
-    return "it is a mirror, so nothing else can be gathered into it";
+    return "it is a mirror, so nothing else can be aggregated into it";
   if (is_own_source() && planned.into == planned.topic) return "a topic cannot be copied into itself";
   if (auto fault = control::target_name_fault(planned.into)) return std::move(*fault);
   if (const auto& replay = link_.flows[planned.flow].replay) return misfit_of(*replay, planned.there, topic);
@@ -112,8 +112,9 @@ std::string Planner::fault_of_target(const PlannedTopic& planned, const control:
       topic != nullptr && (topic->id == gathered || (record != nullptr && record->describes(topic->id)));
   if (gathered.is_zero() || is_there || !here_.is_archived(planned.into)) return {};
   return fmt::format(
-      "it was deleted, and the archive has its records. {} 'tributary restore {}', or gather anew with "
-      "'tributary config unset --broker-defaults {}', which gives records second rows in any hourly files",
+      "it was deleted, and the archive has its records. {} 'tributary restore {}', or restart the "
+      "aggregation with 'tributary config unset --broker-defaults {}', which duplicates records in any "
+      "hourly files",
       topic != nullptr ? "Delete the new topic and run" : "Run", planned.into, key);
 }
 

@@ -42,7 +42,7 @@ class OrderPlanner {
     const auto order = parse_recovery_order(setting(order_key(name_)));
     const auto record = parse_mirror_topic(setting(order_record_key(name_)));
     if (!order || !record)
-      return need_operator(fmt::format("its order cannot be read: {}; repeat the command",
+      return need_operator(fmt::format("its recovery request cannot be read: {}; run the command again",
                                        (order ? record.error() : order.error()).message));
     order_ = *order;
     const MirrorTopic* present = here_.mirrors.find(name_);
@@ -52,7 +52,7 @@ class OrderPlanner {
     if (has_begun) return present->is_restoring() ? void() : put_back(*present);
     if (topic_) return make_room(*record);
     plan_.topics.push_back({name_, order_.partitions, order_.configs, replicas()});
-    wait_for("the topic is created again");
+    wait_for("the topic is being recreated");
   }
 
  private:
@@ -67,7 +67,8 @@ class OrderPlanner {
   // Returns null until all leaders have told them.
   std::optional<LogEnds> final_ends(const control::TopicImage& topic) {
     LogEnds ends(topic.partitions.size(), -1);
-    std::string why = fmt::format("the leaders of {} close it", topic.name);
+    std::string why =
+        fmt::format("waiting for the partition leaders of {} to stop accepting writes", topic.name);
     for (auto [at, end] = reports_.equal_range(topic.name); at != end; ++at) {
       const LeaderReport& one = *at->second;
       const auto index = static_cast<size_t>(one.partition);
@@ -78,8 +79,8 @@ class OrderPlanner {
         continue;
       }
       why = fmt::format(
-          "partition {} waits for its replicas, or for an open transaction to end or time out. 'tributary "
-          "txn list -t {}' shows open transactions, and 'tributary txn abort ID' ends one",
+          "partition {} is waiting for its replicas, or for an open transaction to end or time out. "
+          "'tributary txn list -t {}' shows open transactions, and 'tributary txn abort ID' aborts one",
           index, topic.name);
     }
     if (std::ranges::count(ends, -1) == 0) return ends;
@@ -91,7 +92,7 @@ class OrderPlanner {
   bool is_wide_enough(const control::TopicImage& topic, size_t partitions) {
     if (topic.partitions.size() >= partitions) return true;
     plan_.partitions.emplace(topic.name, static_cast<int32_t>(partitions));
-    wait_for(fmt::format("{} gets {} partitions", topic.name, partitions));
+    wait_for(fmt::format("increasing the partitions of {} to {}", topic.name, partitions));
     return false;
   }
 
@@ -143,11 +144,11 @@ class OrderPlanner {
                                {"message.timestamp.type", "CreateTime"},
                                {"max.message.bytes", "2147483647"}},
                               static_cast<int16_t>(topic_->partitions.front().replicas.size())});
-      return wait_for("its records are set aside");
+      return wait_for("its existing records are being saved to another topic");
     }
     if (has_records(*ends) && !has_copied(*topic_, *ends, *aside_)) return;
     plan_.deleted_topics.push_back(topic_->id);
-    wait_for("the topic is created again");
+    wait_for("the topic is being recreated");
   }
 
   // A client or a declaration may have been faster to create the topic.

@@ -63,12 +63,12 @@ void Planner::keep_limit(const PlannedTopic& planned, std::string_view name, Mir
   const bool is_from_flow = name == kRetentionMs && link_.flows[planned.flow].retention_ms;
   if (is_set_by_operator(planned, name)) {
     put_value(settings, name, present);
-    settings.add_remark(fmt::format("{} stays {}, as an operator has set it here; the link would set {}",
+    settings.add_remark(fmt::format("{} stays {}, because an operator has set it here; the link would set {}",
                                     name, present, offered));
   } else if (settings.has_own_retention && !is_from_flow && limit_in(offered) < limit_in(in_force)) {
     put_value(settings, name, present);
     settings.add_remark(fmt::format(
-        "{} stays {}, because a mirror with its own retention does not take the lower limit of {}", name,
+        "{} stays {}, because a mirror with its own retention does not adopt the lower limit of {}", name,
         in_force, offered));
   } else if (settings.has_own_retention && name == kRetentionBytes && !wanted.empty() &&
              limit_in(wanted) < limit_in(default_setting(name))) {

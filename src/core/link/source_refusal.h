@@ -15,9 +15,9 @@ inline std::string describe_refusal(wire::ErrorCode code, const wire::ArchiveNot
     return fmt::format("the source's archive does not have {}", to_string(notes.gaps[0]));
   if (!notes.fault.empty()) return fmt::format("the source {}", notes.fault);
   if (code == wire::ErrorCode::kTopicAuthorizationFailed)
-    return "the source answers TOPIC_AUTHORIZATION_FAILED; grant the link's user READ on the topic there, "
+    return "the source returned TOPIC_AUTHORIZATION_FAILED; grant the link's user READ on the topic there, "
            "and on @archive:TOPIC if the flow has archive: true";
-  return fmt::format("the source answers {}", wire::error_name(code));
+  return fmt::format("the source returned {}", wire::error_name(code));
 }
 
 }  // namespace tributary::link

@@ -11,14 +11,14 @@ std::string why_unparsable(const wire::RecordView& record, const TopicSchemas& s
   if (const auto key = catalog != nullptr ? schema::unframe(record, schema::Part::kKey) : std::nullopt) {
     const auto found = catalog->find(key->schema, schema::subject_of(topic, schema::Part::kKey));
     if (!found && found.error().code == Errc::kInvalidArgument)
-      return fmt::format("the key names schema {}, which cannot be used: {:.500}",
+      return fmt::format("the key refers to schema {}, which cannot be used: {:.500}",
                          schema::to_text(key->schema), found.error().message);
   }
   const auto framed = schema::unframe(record, schema::Part::kValue);
   if (!framed) return "the value is not valid JSON";
   const auto because = [&](std::string_view what, std::string_view reason) {
-    return fmt::format("the value names schema {}, which {}: {:.500}", schema::to_text(framed->schema), what,
-                       reason);
+    return fmt::format("the value refers to schema {}, which {}: {:.500}", schema::to_text(framed->schema),
+                       what, reason);
   };
   if (catalog == nullptr) return because("is unknown", "there is no schema registry to ask");
   const auto found = catalog->find(framed->schema, schema::subject_of(topic, schema::Part::kValue));

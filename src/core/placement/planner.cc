@@ -138,7 +138,7 @@ Status Planner::vacate(size_t partition, int32_t broker, Reach reach) {
     return reach == Reach::kAnyRack || layout.zone_of(node) == layout.zone_of(leaving);
   });
   if (!best && reach == Reach::kSameRack)
-    return fail(Errc::kInvalidArgument, "no other broker of its rack can take it");
+    return fail(Errc::kInvalidArgument, "no other broker in its rack can take it");
   if (!best) return lacks_brokers(part.replicas.size(), part.replicas.size() - 1);
   TRIBUTARY_TRY(check_room(layout, part, *best));
   layout.replace(part, leaving, *best);

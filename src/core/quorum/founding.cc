@@ -87,8 +87,8 @@ Result<std::optional<Promise>> read_promise(storage::FileSystem& fs, const std::
       fmt::format(
           "{} is malformed. {}", path,
           files && !files->empty()
-              ? "The metadata log names the controllers, so delete the file and start this node again"
-              : "If the other controllers run, start this node with empty data directories; that "
+              ? "The metadata log lists the controllers, so delete the file and start this node again"
+              : "If the other controllers are running, start this node with empty data directories; that "
                 "also deletes its partitions. If the cluster has never run, empty them on all nodes"));
 }
 
@@ -112,14 +112,12 @@ Status require_log(storage::FileSystem& fs, const std::string& directory, const 
     TRIBUTARY_ASSIGN(const auto files, fs.list(path));
     if (!files.empty()) return {};
   }
-  return fail(
-      Errc::kUnsupported,
-      fmt::format(
-          "the metadata log {} is missing, so this controller does not know how it has voted. "
-          "Put the directory back. If it is lost and most of the other controllers run, start "
-          "this node with empty data directories; that also deletes its partitions, so first make sure "
-          "that each has another in-sync replica",
-          path));
+  return fail(Errc::kUnsupported,
+              fmt::format("the metadata log {} is missing, so this controller does not know how it has "
+                          "voted. Restore the directory. If it is lost and most of the other controllers are "
+                          "running, start this node with empty data directories; that also deletes its "
+                          "partitions, so first make sure that each has another in-sync replica",
+                          path));
 }
 
 }  // namespace
@@ -169,7 +167,7 @@ Result<Founding> Founding::open(FoundingOptions options) {
   }
   if (promise && !promise->set.founders.empty()) {
     return fail(Errc::kUnsupported,
-                fmt::format("{} was formatted after this node had promised to form cluster {}; delete {}",
+                fmt::format("{} was formatted after this node had agreed to form cluster {}; delete {}",
                             founding.options_.directory, promise->set.cluster_id,
                             promise_path(founding.options_.directory)));
   }
@@ -315,7 +313,7 @@ std::optional<std::string> Founding::find_conflict() const {
     const bool foreign = other.is_member && other.cluster_id != promised_->cluster_id;
     if (foreign) {
       return fmt::format(
-          "{} belongs to cluster {}, but this node has promised to form cluster {}. To join the existing "
+          "{} belongs to cluster {}, but this node has agreed to form cluster {}. To join the existing "
           "cluster, delete {}",
           seed, other.cluster_id.value_or(""), promised_->cluster_id, promise_path(options_.directory));
     }
@@ -345,7 +343,7 @@ Result<FoundingSet> Founding::propose() const {
     set.founders.push_back(other.node);
     if (other.node.id != kNoNode && !taken.insert(other.node.id).second)
       return fail(Errc::kInvalidArgument,
-                  fmt::format("two nodes have the node.id {}; give each its own", raw(other.node.id)));
+                  fmt::format("two nodes have node.id {}; give each node a unique ID", raw(other.node.id)));
     if (!other.cluster_id) continue;
     if (!set.cluster_id.empty() && set.cluster_id != *other.cluster_id)
       return fail(Errc::kInvalidArgument,
@@ -386,8 +384,8 @@ std::string Founding::describe() const {
     }
     return fmt::format("waiting for {} to form cluster {}", fmt::join(missing, ", "), promised_->cluster_id);
   }
-  if (knows_cluster()) return "found a cluster; waiting for its controllers to answer";
-  if (options_.size == 0) return "waiting for a controller to send the cluster id and the node id";
+  if (knows_cluster()) return "found a cluster; waiting for its controllers to respond";
+  if (options_.size == 0) return "waiting for a controller to send the cluster ID and the node ID";
   size_t known = 0;
   for (const Endpoint& seed : options_.seeds) {
     const bool is_service = seed.port == 0;  // DNS has not resolved this service
@@ -399,10 +397,11 @@ std::string Founding::describe() const {
   if (knows_all_founders()) return "waiting for the other nodes to form a cluster";
   const std::set<Uuid> nodes = nodes_at_seeds();
   return fmt::format(
-      "the addresses of the controllers lead to {} nodes{}, but {} are to form the cluster, this one among "
-      "them; stop those that are too many until the cluster exists, or correct "
+      "the addresses of the controllers lead to {} nodes{}, but the cluster must be formed by {} nodes, "
+      "including this one; stop the extra nodes until the cluster exists, or correct "
       "controller.quorum.bootstrap.servers",
-      nodes.size(), nodes.contains(options_.self.directory_id) ? "" : ", not to this one", options_.size);
+      nodes.size(), nodes.contains(options_.self.directory_id) ? "" : " (not including this one)",
+      options_.size);
 }
 
 }  // namespace tributary::quorum

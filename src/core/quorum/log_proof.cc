@@ -45,8 +45,8 @@ std::string LogProof::describe_loss(Offset end) const {
   const std::string begin =
       fmt::format("the metadata log {}/{} ends at offset {}", log_dir_, kMetadataDirectory, end);
   if (knows_former_end()) {
-    return fmt::format("{}, but this node had synced it up to {}: files were deleted, cut or replaced", begin,
-                       checkpoint_.end.offset);
+    return fmt::format("{}, but this node had synced it up to {}: files were deleted, truncated or replaced",
+                       begin, checkpoint_.end.offset);
   }
   return begin + ", but it was longer: files were deleted, or the disk was restored from an older copy";
 }
@@ -97,14 +97,12 @@ Status LogProof::record(LeaderEpoch epoch, const OffsetAndEpoch& end) {
 Status LogProof::check_truncation(Offset offset) const {
   const auto own = checkpoint_.stored.find(checkpoint_.directory_id);
   if (has_loss_ || own == checkpoint_.stored.end() || offset >= own->second) return {};
-  return fail(
-      Errc::kCorruption,
-      fmt::format(
-          "the active controller lacks committed metadata that this node has, offsets {} to {}; "
-          "a controller's disk was probably rolled back. This node may also have the only copy of "
-          "acknowledged records. To keep both, rebuild the quorum here (docs/operate/recovery.md). To give "
-          "them up, delete {} and start this node again",
-          offset, own->second - 1, voter_checkpoint_path(log_dir_)));
+  return fail(Errc::kCorruption,
+              fmt::format("the active controller is missing committed metadata that this node has, offsets "
+                          "{} to {}; a controller's disk was probably rolled back. This node may also have "
+                          "the only copy of acknowledged records. To keep both, rebuild the quorum here "
+                          "(docs/operate/recovery.md). To discard them, delete {} and start this node again",
+                          offset, own->second - 1, voter_checkpoint_path(log_dir_)));
 }
 
 Status LogProof::allow_truncation() {

@@ -18,11 +18,12 @@ Status check_alignment(ByteView records, Offset end) {
   const auto first = wire::BatchView::parse(records);
   if (!first || !first->crc_matches() || first->base_offset() >= end || end >= first->next_offset())
     return {};
-  return fail(Errc::kUnsupported,
-              fmt::format("the active controller lacks committed metadata that this node has: epoch {} has "
-                          "other records there. A controller's disk was probably rolled back; see "
-                          "docs/operate/recovery.md",
-                          raw(first->leader_epoch())));
+  return fail(
+      Errc::kUnsupported,
+      fmt::format(
+          "the active controller is missing committed metadata that this node has: epoch {} has different "
+          "records there. A controller's disk was probably rolled back; see docs/operate/recovery.md",
+          raw(first->leader_epoch())));
 }
 
 }  // namespace
@@ -77,8 +78,9 @@ Result<LogReplica::RetriableError> LogReplica::take(const wire::FetchResponse::P
   said_ = -1;
   // A running broker deletes the logs of topics that vanish from the metadata. A start only renames them.
   if (was_current_ && is_rebuilt_between(store_.end().epoch, epoch)) {
-    return fail(Errc::kCorruption,
-                "the quorum was rebuilt while this node ran; start the node again to join the new quorum");
+    return fail(
+        Errc::kCorruption,
+        "the quorum was rebuilt while this node was running; start the node again to join the new quorum");
   }
   if (answer.diverging_epoch.end_offset >= 0) return truncate(answer.diverging_epoch, epoch);
   if (answer.snapshot_id.end_offset >= 0)
@@ -110,7 +112,7 @@ Result<LogReplica::RetriableError> LogReplica::truncate(const wire::FetchRespons
   const Offset end = common_end(diverging);
   if (end < store_.delivered()) {
     return fail(Errc::kCorruption,
-                fmt::format("the controller of epoch {} lacks committed metadata: its log diverges from "
+                fmt::format("the controller of epoch {} is missing committed metadata: its log diverges from "
                             "this node's at offset {}, but records up to {} were committed",
                             raw(epoch), end, store_.delivered()));
   }
@@ -175,7 +177,7 @@ Result<LogReplica::RetriableError> LogReplica::adopt_download() {
   const auto adopted = store_.adopt_snapshot(id);
   if (!adopted && adopted.error().code == Errc::kNoSpace) return adopted.error();
   if (!adopted) return tl::unexpected<Error>(adopted.error());
-  if (!*adopted) return Error{Errc::kCorruption, "the snapshot is damaged"};
+  if (!*adopted) return Error{Errc::kCorruption, "the snapshot is corrupt"};
   high_watermark_ = std::max(high_watermark_, id.offset);
   return std::nullopt;
 }

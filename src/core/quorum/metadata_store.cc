@@ -58,7 +58,7 @@ Result<std::string> MetadataStore::set_aside(const Error& why, Random& random) {
   damage_.clear();
   const std::string aside = fmt::format("{}.{}-stray", directory_, Uuid::generate(random).to_string());
   TRIBUTARY_TRY(options_.fs->rename(directory_, aside));
-  return fmt::format("the copy of the metadata log is damaged; kept it as {} and fetching a new one: {}",
+  return fmt::format("the copy of the metadata log is corrupt; kept it as {} and fetching a new one: {}",
                      aside, why.message);
 }
 
@@ -72,7 +72,8 @@ Status MetadataStore::check_segments() const {
     TRIBUTARY_ASSIGN(const std::vector<uint8_t> bytes, read(base - 1, 1));
     const auto batch = wire::BatchView::parse(bytes);
     if (!batch || batch->next_offset() != base)
-      return fail(Errc::kCorruption, fmt::format("{} lacks the records before offset {}", directory_, base));
+      return fail(Errc::kCorruption,
+                  fmt::format("{} is missing the records before offset {}", directory_, base));
   }
   return {};
 }

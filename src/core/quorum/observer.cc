@@ -109,7 +109,7 @@ class ObserverImpl final : public Observer {
       return look_elsewhere(response.error_code, now_ms);
     }
     if (response.topics.size() != 1 || response.topics[0].partitions.size() != 1)
-      return give_up_download("the answer names another partition", now_ms);
+      return give_up_download("the response is for a different partition", now_ms);
     const auto& part = response.topics[0].partitions[0];
     const bool news = learn(part.current_leader, response);
     if (part.error_code != ErrorCode::kNone || !replica_.is_downloading()) {
@@ -164,9 +164,9 @@ class ObserverImpl final : public Observer {
     search_->forget_leader();
     const std::string_view advice =
         code == ErrorCode::kUnknownLeaderEpoch
-            ? ". If that lasts, the controllers have lost their disks; see docs/operate/recovery.md"
+            ? ". If this persists, the controllers have lost their disks; see docs/operate/recovery.md"
             : "";
-    return try_again(fmt::format("the controller refused a fetch of the metadata log: {}{}",
+    return try_again(fmt::format("the controller rejected a fetch of the metadata log: {}{}",
                                  wire::error_name(code), advice),
                      now_ms);
   }

@@ -28,11 +28,11 @@ Status ObserverCheckpoint::check_cut(Offset end) const {
   if (end >= committed_) return {};
   return fail(
       Errc::kCorruption,
-      fmt::format("the active controller lacks committed metadata that this broker has, offsets {} to "
-                  "{}; the controllers have probably lost their disks. To keep the topics, rebuild "
-                  "the quorum on a broker (docs/operate/recovery.md). To give them up, delete {} and start "
-                  "this broker again",
-                  end, committed_ - 1, path_));
+      fmt::format(
+          "the active controller is missing committed metadata that this broker has, offsets {} to {}; the "
+          "controllers have probably lost their disks. To keep the topics, rebuild the quorum on a broker "
+          "(docs/operate/recovery.md). To discard them, delete {} and start this broker again",
+          end, committed_ - 1, path_));
 }
 
 }  // namespace tributary::quorum

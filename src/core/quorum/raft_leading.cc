@@ -69,7 +69,7 @@ Status RaftNodeImpl::check_leadership(Moment now) {
       now.monotonic_ms - leading_->progress.majority_contact(voters(), now.monotonic_ms) > contact_timeout();
   const bool removed = !is_voter() && !leading_->change && high_watermark() >= history_.changed_at();
   if (!other_voters().empty() && (alone || removed || disk_full_)) {
-    if (!removed) fault_ = alone ? "gave up the leadership: no majority of the voters fetches" : fault_;
+    if (!removed) fault_ = alone ? "resigned as leader: a majority of the voters is not fetching" : fault_;
     step_down(now);
     return {};
   }

@@ -385,16 +385,16 @@ Status RaftNodeImpl::take_fetched(const R& response, Moment now) {
     search_->learn(said, endpoint_in(response, part->current_leader));
     // During an election no node can serve fetches, so that is not a fault.
     if (part->error_code != ErrorCode::kNotLeaderOrFollower)
-      fault_ = fmt::format("a controller refused a fetch: {}", wire::error_name(part->error_code));
+      fault_ = fmt::format("a controller rejected a fetch: {}", wire::error_name(part->error_code));
     search_->failed(now.monotonic_ms);
     return {};
   }
   if (said.leader == self_.id) {
     has_met_namesake_ = true;
-    return try_again(fmt::format("another node with the node.id {} is the active controller; give this one "
-                                 "an id of its own",
-                                 raw(self_.id)),
-                     now);
+    return try_again(
+        fmt::format("another node with node.id {} is the active controller; give this node a unique ID",
+                    raw(self_.id)),
+        now);
   }
   const bool from_leader =
       role_ == Role::kFollower && said.leader == state_.leader && said.epoch == state_.epoch;

@@ -12,8 +12,8 @@ namespace {
 tl::unexpected<Error> advise(Error error) {
   if (error.code == Errc::kCorruption)
     error.message +=
-        ". If most of the other controllers run, start this node with empty data directories; that also "
-        "deletes its partitions, so first make sure that each has another in-sync replica. Otherwise "
+        ". If most of the other controllers are running, start this node with empty data directories; that "
+        "also deletes its partitions, so first make sure that each has another in-sync replica. Otherwise "
         "restore the metadata from a backup";
   return tl::unexpected(std::move(error));
 }
@@ -80,7 +80,7 @@ Status RaftNodeImpl::check_loss() {
   if (end_offset() == 0) {
     return fail(Errc::kCorruption, loss +
                                        ". No other controller has it. Restore the directory from a backup, "
-                                       "or empty all data directories to begin a new cluster");
+                                       "or empty all data directories to create a new cluster");
   }
   fault_ = fmt::format(
       "{}. No other controller has the rest, so the last changes of topics and settings are "
@@ -94,8 +94,9 @@ Status RaftNodeImpl::read_state() {
   const auto read = read_quorum_state(*options_.store.fs, store_.directory());
   const bool is_replaceable = !read && read.error().code == Errc::kCorruption && proof_.had_other_voters();
   if (!read && !is_replaceable && read.error().code == Errc::kCorruption && is_surely_alone())
-    return fail(Errc::kCorruption,
-                read.error().message + ". No other node votes, so delete the file and start this node again");
+    return fail(
+        Errc::kCorruption,
+        read.error().message + ". There is no other voter, so delete the file and start this node again");
   if (!read && !is_replaceable) return advise(read.error());
   state_ = read.value_or(QuorumState{});
   // If the file is missing, the log still says which epoch was the last.
@@ -118,7 +119,7 @@ Status RaftNodeImpl::check_alone() const {
   for (const Voter& voter : voters()) {
     if (voter.id == self_.id && voter.directory_id != self_.directory_id) {
       return fail(Errc::kUnsupported,
-                  fmt::format("{} lists voter {} with directory id {}, but the id of this directory is {}",
+                  fmt::format("{} lists voter {} with directory ID {}, but the ID of this directory is {}",
                               store_.directory(), raw(self_.id), voter.directory_id.to_string(),
                               self_.directory_id.to_string()));
     }
@@ -145,10 +146,10 @@ Status RaftNodeImpl::check_controllers() const {
   if (voters().empty()) {
     return fail(
         Errc::kUnsupported,
-        fmt::format("{} does not name its voters (kraft.version 0). While Apache Kafka still runs the "
-                    "controllers, run kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature "
-                    "kraft.version=1",
-                    store_.directory()));
+        fmt::format(
+            "{} does not list its voters (kraft.version 0). While Apache Kafka still runs the controllers, "
+            "run kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature kraft.version=1",
+            store_.directory()));
   }
   std::vector<std::string> known;
   for (const Voter& voter : voters()) {
@@ -157,10 +158,11 @@ Status RaftNodeImpl::check_controllers() const {
   }
   return fail(
       Errc::kUnsupported,
-      fmt::format("{} is a copy of the metadata log of other controllers ({}), but "
-                  "controller.quorum.bootstrap.servers names none of them. This broker cannot leave them "
-                  "with its data: set process.roles=broker and the addresses of these controllers",
-                  store_.directory(), fmt::join(known, ", ")));
+      fmt::format(
+          "{} is a copy of the metadata log of other controllers ({}), but "
+          "controller.quorum.bootstrap.servers lists none of them. This broker cannot leave that cluster and "
+          "keep its data: set process.roles=broker and the addresses of these controllers",
+          store_.directory(), fmt::join(known, ", ")));
 }
 
 // Does the same as formatting a directory: writes the voter set to a snapshot before the first offset.

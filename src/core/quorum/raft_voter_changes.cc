@@ -86,9 +86,9 @@ Status RaftNodeImpl::serve(const wire::AddRaftVoterRequest& request, const Answe
   if (const auto [error, why] = check_change(); error != ErrorCode::kNone) return refuse(error, why);
   const Voter added{NodeId{request.voter_id}, request.voter_directory_id, endpoints_of(request.listeners)};
   if (std::ranges::find(voters(), added.id, &Voter::id) != voters().end())
-    return refuse(ErrorCode::kDuplicateVoter, "a voter with this id exists; remove it first");
+    return refuse(ErrorCode::kDuplicateVoter, "a voter with this ID exists; remove it first");
   if (added.id < NodeId{0} || !endpoint_on(options_.listener, added.endpoints))
-    return refuse(ErrorCode::kInvalidRequest, "the voter has no address on the controllers' listener");
+    return refuse(ErrorCode::kInvalidRequest, "the voter has no address on the controller listener");
   // The new voter counts for the majority at once, so it must be alive.
   if (!has_followed(key_of(added), now))
     return refuse(ErrorCode::kRequestTimedOut, "the node has not caught up with the metadata log; try again");
@@ -141,14 +141,13 @@ Status RaftNodeImpl::serve(const wire::RemoveRaftVoterRequest& request, const An
   const VoterKey removed{NodeId{request.voter_id}, request.voter_directory_id};
   std::vector<Voter> next = voters();
   if (std::erase_if(next, [&](const Voter& voter) { return key_of(voter) == removed; }) == 0)
-    return refuse(ErrorCode::kVoterNotFound, "no voter has this id and directory id");
+    return refuse(ErrorCode::kVoterNotFound, "no voter has this ID and directory ID");
   if (next.empty()) return refuse(ErrorCode::kInvalidRequest, "the last voter cannot be removed");
   // Otherwise no controller could ever be elected again, or undo the removal.
   if (!can_commit(next, now))
-    return refuse(
-        ErrorCode::kInvalidRequest,
-        "too few of the other voters run to go on without this one; start them, or first remove those "
-        "that are lost");
+    return refuse(ErrorCode::kInvalidRequest,
+                  "too few of the other voters are running to keep a majority without this voter; start "
+                  "them, or first remove the lost voters");
   return change_voters(next, {.reply = reply}, now);
 }
 

@@ -6,7 +6,7 @@ namespace tributary::quorum {
 namespace {
 
 tl::unexpected<Error> damaged(const std::string& path, std::string_view what) {
-  return fail(Errc::kCorruption, "snapshot " + path + " is damaged: " + std::string(what));
+  return fail(Errc::kCorruption, "snapshot " + path + " is corrupt: " + std::string(what));
 }
 
 class SnapshotReader {

@@ -13,7 +13,7 @@ FetchAction CopyCheck::on_answer(const wire::FetchResponse::PartitionData& answe
     const auto batch = wire::BatchView::parse(rest);
     if (!batch && batch.error().code == Errc::kTooLarge) break;  // the response ends within the batch
     if (!batch || !batch->crc_matches())
-      return {FetchAction::Kind::kStop, left_.from, "the batch is damaged"};
+      return {FetchAction::Kind::kStop, left_.from, "the batch is corrupt"};
     compare(*batch);
     left_.from = std::max(left_.from, batch->next_offset());
     rest = rest.subspan(batch->size());

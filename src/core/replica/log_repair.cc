@@ -148,10 +148,10 @@ std::string LogRepair::next_step() const {
   if (is_checking_)
     return fmt::format("It copies them again after it has checked the replica on broker {}", raw(asked_));
   if (partition_.state().replicas.size() == 1)
-    return fmt::format("There is no other replica. Restore the file or give the records up; {}", kManual);
+    return fmt::format("There is no other replica. Restore the file or accept the loss; {}", kManual);
   return fmt::format(
       "It keeps its other records, because no other replica is in sync. Start the brokers that are down; if "
-      "all run, {}",
+      "all are running, {}",
       kManual);
 }
 

@@ -99,7 +99,7 @@ Parts as_fault(std::string_view message, bool may_pass) {
 
 Parts as_too_large(std::string_view item) {
   return as_fault(fmt::format(
-      "an item has more than 32 KiB, too much for a response; read it in the bucket. It begins with {}",
+      "an item exceeds the limit of 32 KiB for a response; read it in the bucket. It begins with {}",
       item.substr(0, 100)));
 }
 

@@ -27,7 +27,8 @@ class Coordinator::Impl : public std::enable_shared_from_this<Impl> {
   void handle(Command command, Done done) {
     if (is_stalled_) return done(stalled());
     if (waiting_.size() >= config_.most_waiting_commands)
-      return done({wire::ErrorCode::kCoordinatorLoadInProgress, "Too many commands wait for the log."});
+      return done({wire::ErrorCode::kCoordinatorLoadInProgress,
+                   "Too many requests are waiting for writes to __share_group_state."});
     if (command.verb == Verb::kWrite) probe_.writes.add_unshared();
     waiting_.emplace_back(std::move(command), std::move(done));
     wake();

@@ -35,7 +35,7 @@ TEST(ClusterManifest, DamagedObject_IsNamedAndReplaced) {
   test::MemoryStore store;
   ASSERT_TRUE(store.put("c/settings-0000000000001-1.json", as_bytes("[1")));
   EXPECT_EQ(read_cluster(store, "c").error().message,
-            "c/settings-0000000000001-1.json is damaged: expected a JSON array");
+            "c/settings-0000000000001-1.json is corrupt: expected a JSON array");
   ASSERT_TRUE(ClusterManifest(store, "c").keep("[1]", 9, 1));
   EXPECT_EQ(read_cluster(store, "c").value(), "[1]");
 }

@@ -236,7 +236,7 @@ TEST_F(HourlyColumns, FilesWaitWhileTheCatalogCannotTell) {
   add(1, "{'name':'n','type':'int'}");
   catalog_.outage = "_schemas has no leader";
   EXPECT_EQ(write_values({value(1, "{'n':1}")}).error().message,
-            "they wait for the schema 1: _schemas has no leader");
+            "waiting for the schema 1: _schemas has no leader");
   EXPECT_TRUE(made_.files.empty());
   catalog_.outage.clear();
   ASSERT_TRUE(write(topic_, kLate));

@@ -154,7 +154,8 @@ TEST_F(SpanReaderTest, ObjectThatIsCutBetweenBatches_IsDamaged) {
   ASSERT_TRUE(store_.remove(key) && store_.put(key, content));
   const auto read = SpanReader(store_, kAddress, {}).read(0);
   ASSERT_FALSE(read);
-  EXPECT_NE(read.error().message.find("lacks offsets 2 to 3"), std::string::npos) << read.error().message;
+  EXPECT_NE(read.error().message.find("is missing offsets 2 to 3"), std::string::npos)
+      << read.error().message;
 }
 
 TEST_F(SpanReaderTest, DamagedObject_IsNamed) {

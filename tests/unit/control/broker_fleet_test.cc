@@ -99,7 +99,7 @@ TEST_F(BrokerFleet, LostBroker_IsReplacedByAnEmptyOneInItsRack) {
   EXPECT_EQ(partition("t").adding_replicas, nodes({5}));
   altered(alter(2, "t", {2, 3, 5}));
   EXPECT_EQ(partition("t").replicas, nodes({5, 2, 3}));
-  EXPECT_EQ(note_, "broker 5 takes over the replicas of broker 1, which is lost");
+  EXPECT_EQ(note_, "broker 5 takes over the replicas of lost broker 1");
 }
 
 TEST_F(BrokerFleet, LostBrokerWithoutARack_IsReplacedByAnotherOne) {

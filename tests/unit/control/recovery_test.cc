@@ -90,7 +90,9 @@ TEST_F(ControllerRecoveryTest, CloneAtAnotherAddress_WaitsLongerThanAPauseOfTheO
 TEST_F(ControllerRecoveryTest, AllKilled_TheLongerOfTwoLogsWins) {
   create("t");
   expect_longer_log_wins();
-  EXPECT_THAT(note_, HasSubstr("t-0: elected broker 2 by its log: broker 1 ends at offset 500"));
+  EXPECT_THAT(
+      note_,
+      HasSubstr("t-0: elected broker 2 after comparing the replicas' logs: broker 1 ends at offset 500"));
 }
 
 TEST_F(ControllerRecoveryTest, AllKilledWithMinIsrOfOne_TheLongerOfTwoLogsWins) {

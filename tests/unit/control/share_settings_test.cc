@@ -77,7 +77,7 @@ TEST_F(SettingsOfShareGroups, TopicForDeadLetters_NeedsThePrefixAndItsConsent) {
   ASSERT_TRUE(replay_.apply(broker_record(1)));
   ASSERT_TRUE(replay_.apply(topic_record("jobs", test_id(1))));
   ASSERT_TRUE(replay_.apply(partition(test_id(1), 0, {1})));
-  EXPECT_THAT(fault("jobs"), testing::HasSubstr("takes no dead letters"));
+  EXPECT_THAT(fault("jobs"), testing::HasSubstr("does not accept dead-letter records"));
   store(ResourceType::kTopic, "jobs", "errors.deadletterqueue.group.enable", "true");
   EXPECT_EQ(fault("jobs"), "");
 }

@@ -116,8 +116,9 @@ TEST(LinkDefinition, Security_IsRefused) {
   for (const std::string_view field :
        {"sasl_mechanism", "ssl_ca_file", "security_protocol", "password", "tls"}) {
     EXPECT_EQ(fault(fmt::format(R"({{"bootstrap":"a:1","{}":"x","flows":[{{"topics":"a"}}]}})", field)),
-              fmt::format("link east: {}: a link holds no secrets; define tributary.credentials.NAME in the "
-                          "brokers' files, and set credentials to that name",
+              fmt::format("link east: {}: a link definition cannot contain secrets; define "
+                          "tributary.credentials.NAME in the "
+                          "brokers' configuration files, and set credentials to that name",
                           field));
   }
 }

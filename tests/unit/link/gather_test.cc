@@ -493,8 +493,8 @@ TEST_F(GatherTest, DeadLetterWithASchemaId_TellsWhatIsWrongWithIt) {
   EXPECT_THAT(
       reasons,
       ElementsAre("the value is not valid JSON",
-                  "the value names schema 7, which is unknown: there is no schema 7",
-                  "the value names schema 1, which does not decode it: /price: the data ends too early"));
+                  "the value refers to schema 7, which is unknown: there is no schema 7",
+                  "the value refers to schema 1, which does not decode it: /price: the data ends too early"));
 }
 
 class GatherLoopTest : public GatherTest {

@@ -162,7 +162,7 @@ TEST_F(MirrorTest, SourceMadeAnew_IsFoundByItsContent) {
   restart();
   EXPECT_EQ(catch_up(other).kind, Kind::kStop);
   EXPECT_EQ(mirror_->reason(),
-            "the source has other records at offset 4 than were copied: it was truncated or created again");
+            "the source has different records at offset 4 than were copied: it was truncated or recreated");
   EXPECT_EQ(own(), before);
   EXPECT_EQ(mirror_->begin().kind, Kind::kStop) << "until somebody does something about it";
 }

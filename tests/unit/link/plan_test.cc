@@ -123,10 +123,11 @@ TEST_F(PlanTest, DeletedTopicThatAnotherLinkHasPromoted_IsRefusedWithTheWayOut) 
   other.link = "us";
   other.state = MirrorTopicState::kPromoted;
   record("t", other);
-  EXPECT_THAT(plan().refused,
-              ElementsAre(Pair("t",
-                               "link us once promoted a topic of this name; to copy it again, run: tributary "
-                               "config unset --broker-defaults tributary.mirror.t")));
+  EXPECT_THAT(
+      plan().refused,
+      ElementsAre(Pair("t",
+                       "link us previously promoted a topic of this name; to copy it again, run: tributary "
+                       "config unset --broker-defaults tributary.mirror.t")));
 }
 
 TEST_F(PlanTest, UnreadableRecord_IsToldAndNotReplaced) {
@@ -142,7 +143,7 @@ TEST_F(PlanTest, TopicMadeAnewAtTheSource_IsRefused) {
   source_.topics["t"].id = test_id(2);
   const Plan step = plan();
   EXPECT_THAT(step.feeds, IsEmpty());
-  EXPECT_THAT(step.refused, ElementsAre(Pair("t", testing::HasSubstr("was deleted and created again"))));
+  EXPECT_THAT(step.refused, ElementsAre(Pair("t", testing::HasSubstr("was deleted and recreated"))));
 }
 
 TEST_F(PlanTest, MirrorDeletedHere_BeginsAnewWithTheSourcesNewTopic) {
@@ -158,8 +159,7 @@ TEST_F(PlanTest, TopicDeletedAtTheSource_IsToldAsLongAsItsMirrorIsHere) {
   source_.topics.clear();
   EXPECT_THAT(plan().refused, IsEmpty()) << "nothing is left of it";
   make_here("t", {1, 1});
-  EXPECT_THAT(plan().refused,
-              ElementsAre(Pair("t", testing::HasSubstr("the source has no topic t any more"))));
+  EXPECT_THAT(plan().refused, ElementsAre(Pair("t", testing::HasSubstr("the source no longer has topic t"))));
   source_.brokers.clear();
   EXPECT_THAT(plan().refused, IsEmpty()) << "who answers has only just started";
 }
@@ -454,7 +454,7 @@ TEST_F(PlanTest, Replay_FeedsThePartitionsThatItWasMadeFor) {
   EXPECT_THAT(with(R"("into_partitions": 5)"), IsEmpty());
   EXPECT_THAT(plan().refused.at("all"), testing::HasSubstr("was made for 5"));
   EXPECT_THAT(with(R"("topic_id": ")" + test_id(2).to_string() + '"'), IsEmpty());
-  EXPECT_THAT(plan().refused.at("all"), testing::HasSubstr("deleted and created again"));
+  EXPECT_THAT(plan().refused.at("all"), testing::HasSubstr("deleted and recreated"));
 }
 
 TEST_F(PlanTest, Rewind_IsToldToWhoGathers) {

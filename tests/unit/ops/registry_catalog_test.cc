@@ -44,7 +44,7 @@ TEST_F(RegistryCatalogTest, BadSchemasAndCircles_AreVerdicts) {
   put("/subjects/self/versions/1?deleted=true", "{}", "self");
   answers_["/schemas/ids/3"] = "<html>";
   EXPECT_EQ(catalog_.find(1, "").error().code, Errc::kInvalidArgument);
-  EXPECT_THAT(catalog_.find(2, "").error().message, testing::HasSubstr("circle"));
+  EXPECT_THAT(catalog_.find(2, "").error().message, testing::HasSubstr("circular"));
   EXPECT_FALSE(schema::is_verdict(catalog_.find(3, "").error()));
 }
 

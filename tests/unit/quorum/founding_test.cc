@@ -184,7 +184,8 @@ TEST(Founding, MoreNodesInDnsThanFounders_NobodyBegins) {
   for (size_t i = 0; i < 4; ++i) nodes.start(i, 3);
   nodes.talk();
   EXPECT_TRUE(nodes.founded().empty());
-  EXPECT_THAT(nodes[0].founding->describe(), HasSubstr("lead to 4 nodes, but 3 are to form the cluster"));
+  EXPECT_THAT(nodes[0].founding->describe(),
+              HasSubstr("lead to 4 nodes, but the cluster must be formed by 3 nodes"));
 }
 
 TEST(Founding, FormattedWhileItWaited_HasTheNewDirectoryId) {
@@ -223,7 +224,7 @@ TEST(Founding, SameIdOrOtherClusterId_EndsTheStart) {
   nodes.talk();
   const Status& told = nodes[0].fault ? nodes[1].fault : nodes[0].fault;
   ASSERT_FALSE(told);
-  EXPECT_THAT(told.error().message, HasSubstr("two nodes have the node.id 3"));
+  EXPECT_THAT(told.error().message, HasSubstr("two nodes have node.id 3"));
   nodes[0].id = kNoNode;
   nodes[0].cluster_id = "a";
   nodes[1].cluster_id = "b";
@@ -394,8 +395,8 @@ TEST(Founding, MalformedPromise_IsNamed) {
     ASSERT_TRUE(storage::write_file_atomically(fs, "/d/founders.json", text));
     const auto read = read_founding_set(fs, "/d");
     ASSERT_FALSE(read);
-    EXPECT_TRUE(
-        read.error().message.starts_with("/d/founders.json is malformed. If the other controllers run"));
+    EXPECT_TRUE(read.error().message.starts_with(
+        "/d/founders.json is malformed. If the other controllers are running"));
   }
 }
 

@@ -296,7 +296,7 @@ TEST_F(ObserverTest, OtherRecordsInTheSameEpoch_AreTheEnd) {
   ask_fetch();
   const Status told = tell({.high_watermark = 9, .records = batch_of(0, 3, {"x", "y"})});
   ASSERT_FALSE(told);
-  EXPECT_THAT(told.error().message, testing::HasSubstr("lacks committed metadata"));
+  EXPECT_THAT(told.error().message, testing::HasSubstr("is missing committed metadata"));
 }
 
 TEST_F(ObserverTest, AnotherCluster_IsTheEnd) {

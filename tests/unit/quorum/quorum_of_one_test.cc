@@ -233,7 +233,7 @@ TEST_F(DamagedLog, RecordsAfterTheDamage_AreKeptAndTheStartIsRefused) {
   const auto refused = open();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Errc::kCorruption);
-  EXPECT_NE(refused.error().message.find(path_ + " is damaged at byte "), std::string::npos);
+  EXPECT_NE(refused.error().message.find(path_ + " is corrupt at byte "), std::string::npos);
   EXPECT_EQ(storage::read_file(fs_, path_).value(), before);
   change("sXcond", "second");
   ASSERT_TRUE(open());

@@ -198,7 +198,7 @@ TEST(InParts, LongList_FitsIntoEntries_AndIsJoinedAgain) {
 
 TEST(InParts, ItemThatFitsNoEntry_IsAFault) {
   const Parts parts = in_parts(List<std::string>{{"a", std::string(INT16_MAX, 'b')}});
-  EXPECT_TRUE(understood<Fault>(parts.at(0)).fault.starts_with("an item has more than 32 KiB"));
+  EXPECT_TRUE(understood<Fault>(parts.at(0)).fault.starts_with("an item exceeds the limit of 32 KiB"));
 }
 
 }  // namespace

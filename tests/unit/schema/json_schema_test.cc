@@ -46,13 +46,13 @@ TEST(JsonSchema, NamesThePlaceOfAFault) {
               HasSubstr("#/properties/a/type: it must be object,"));
   EXPECT_EQ(refusal("{'anyOf':[{},3]}"), "#/anyOf/1: a schema is an object, true or false, not 3");
   EXPECT_EQ(refusal("{'required':true}"), "#/required: it must be a list of strings");
-  EXPECT_EQ(refusal("{'minLength':-1}"), "#/minLength: it must be a whole number from 0 on");
+  EXPECT_EQ(refusal("{'minLength':-1}"), "#/minLength: it must be a non-negative integer");
   EXPECT_THAT(refusal("{'type':"), HasSubstr("invalid JSON: line 1"));
   EXPECT_THAT(refusal(std::string(10000, '[')), HasSubstr("more than 200 levels"));
   EXPECT_THAT(refusal("{'$ref':'http://schemas.example/a.json'}"), HasSubstr("URLs are never fetched"));
   EXPECT_EQ(refusal("{'$ref':'#/definitions/a'}"), "$ref '#/definitions/a': the schema has no such place");
   EXPECT_THAT(refusal("{'anyOf':[{'$ref':'#/$defs/a'}],'$defs':{'a':{'not':{'$ref':'#'}}}}"),
-              HasSubstr("circle"));
+              HasSubstr("cycle"));
 }
 
 TEST(JsonSchema, FollowsPointersIdsAnchorsAndImports) {
@@ -134,7 +134,7 @@ TEST(JsonSchema, NamesPathAndRuleOfIncompatibleChanges) {
   EXPECT_THAT(reasons("{}", "{'additionalProperties':false}"), says("additionalProperties"));
   EXPECT_THAT(reasons("{}", "{'required':['a']}"), says("give it a default"));
   EXPECT_THAT(reasons("{'enum':[1,2]}", "{'enum':[1]}"), says("the writer allows 2"));
-  EXPECT_THAT(reasons("{'pattern':'a'}", "{'pattern':'b'}"), says("a pattern may only go"));
+  EXPECT_THAT(reasons("{'pattern':'a'}", "{'pattern':'b'}"), says("a pattern may only be removed"));
   EXPECT_THAT(
       reasons("{'type':['null','string']}", "{'anyOf':[{'type':'null'},{'type':'string','maxLength':3}]}"),
       says("maxLength of 3"));

@@ -134,7 +134,7 @@ TEST(Protobuf, ImportsThroughReferencesAndDiamonds) {
             R"({"r":{"b":{"price":{"currency_code":"","units":5,"nanos":0}}}})");
   EXPECT_THAT(refusal("import '/etc/x.proto';"),
               HasSubstr("imports '/etc/x.proto', but no reference has this name"));
-  EXPECT_THAT(refusal("import 'base.proto';", {{"base.proto", left}}), HasSubstr("circle"));
+  EXPECT_THAT(refusal("import 'base.proto';", {{"base.proto", left}}), HasSubstr("cycle"));
 }
 
 TEST(Protobuf, RefusesBadSchemasWithoutLogging) {
@@ -234,7 +234,7 @@ TEST(Protobuf, NamesThePlaceOfWhatDoesNotFit) {
   EXPECT_THAT(decoded(schema, "0204"), HasSubstr("no message with the indexes 2"));
   EXPECT_THAT(decoded(schema, ""), HasSubstr("indexes"));
   EXPECT_THAT(decoded(schema, "00" + times(10000, "7b")), HasSubstr("malformed"));
-  EXPECT_EQ(encoded(schema, R"({"a":{"n":[1,-1]}})"), "A.a.n.1: -1 is no valid uint32");
+  EXPECT_EQ(encoded(schema, R"({"a":{"n":[1,-1]}})"), "A.a.n.1: -1 is not a valid uint32");
   EXPECT_EQ(encoded(schema, R"({"t":1})"), "A.t: A has no such field");
   EXPECT_THAT(encoded(schema, R"({"x":true,"y":true})"), HasSubstr("oneof 'o'"));
   EXPECT_THAT(encoded(schema, "{}", "B"), HasSubstr("no message 'B'"));
@@ -287,7 +287,7 @@ TEST(Protobuf, ADurationThatCannotBeReadIsNotWritten) {
       proto3("import 'google/protobuf/duration.proto'; message A { google.protobuf.Duration d = 1; }");
   EXPECT_EQ(encoded(schema, R"({"d":"1.000000001s"})"), "000a0408011001");
   for (const char* json : {R"({"d":"999999999999s"})", R"({"d":"1.0000000001s"})"})
-    EXPECT_THAT(encoded(schema, json), HasSubstr("no valid Duration"));
+    EXPECT_THAT(encoded(schema, json), HasSubstr("not a valid Duration"));
 }
 
 }  // namespace

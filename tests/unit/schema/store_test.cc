@@ -101,7 +101,7 @@ TEST_F(StoreTest, ForeignAndBrokenRecords_StopNothingElse) {
   EXPECT_TRUE(call.append(foreign(key_of("part"), "part", 2, whole_with_part(1))));  // its own reference
   EXPECT_EQ(call.add("broken", record_with({"x"})), 42201);
   EXPECT_EQ(call("GET /schemas/ids/2?format=resolved"), 42201);
-  EXPECT_THAT(call.message, testing::HasSubstr("circle"));
+  EXPECT_THAT(call.message, testing::HasSubstr("cycle"));
   EXPECT_EQ(call.add("a", record_with({"x"})), 3);
 }
 

@@ -252,8 +252,8 @@ std::string overruled_min_insync(const Image& image, const config::Values& value
   const std::string own = values.get_string(kMinInsyncReplicas);
   if (valid == nullptr || !values.is_set(kMinInsyncReplicas) || *valid == own) return "";
   return fmt::format(
-      "{0} is {1} in this broker's configuration, but the cluster's value {2} counts. To change that, run "
-      "tributary config set --broker-defaults {0}={1}",
+      "{0} is {1} in this broker's configuration, but the cluster-wide value {2} takes precedence. To change "
+      "that, run tributary config set --broker-defaults {0}={1}",
       kMinInsyncReplicas, own, *valid);
 }
 

@@ -117,13 +117,14 @@ Status BrokerLifecycle::on_answer(const wire::BrokerRegistrationResponse& respon
     case ErrorCode::kInvalidRegistration:
       return cannot_register(Errc::kInvalidArgument,
                              "the controller rejected the registration: another broker has registered the "
-                             "same log directory; if this one is a copy, start with an empty directory",
+                             "same log directory; if this directory is a copy, start with an empty directory",
                              now_ms);
     case ErrorCode::kDuplicateBrokerRegistration:
       // If two live processes have the same id, the one that registered last stays.
       if (was_registered_) {
-        return fail(Errc::kBusy, fmt::format("another process has registered as broker {}; stopping this one",
-                                             raw(options_.node)));
+        return fail(Errc::kBusy,
+                    fmt::format("another process has registered as broker {}; stopping this process",
+                                raw(options_.node)));
       }
       return registration_failed(
           fmt::format("another process is registered as broker {}, or was until recently",

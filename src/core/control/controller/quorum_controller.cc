@@ -276,10 +276,10 @@ void QuorumController::Impl::bootstrap(quorum::Moment now) {
     const bool heals = !options.single_node && !options.values->is_set(kBalanceMode);
     return write_own(
         bootstrap_records(*formatted, elr_level, options.values->get_string(kMinInsyncReplicas), heals),
-        "begin the cluster's metadata", now);
+        "bootstrap the cluster's metadata", now);
   }
   retry_ms = now.monotonic_ms + kRetryMs;
-  options.on_note(fmt::format("cannot begin the cluster's metadata: {}", formatted.error().message));
+  options.on_note(fmt::format("cannot bootstrap the cluster's metadata: {}", formatted.error().message));
 }
 
 // Writes the records of a request as one batch, so that they are committed together, unless it is too large.

@@ -152,7 +152,7 @@ wire::AlterUserScramCredentialsResponse add_user_keys(std::string_view descripti
     } else {
       refused.results.push_back({upsertion.name,
                                  wire::ErrorCode::kResourceNotFound,
-                                 "The archive has no keys of this user; create it again.",
+                                 "The archive has no SCRAM credentials for this user; create the user again.",
                                  {}});
     }
   }

@@ -86,9 +86,9 @@ Result<ImagePtr> ImageBuilder::publish(Offset offset, LeaderEpoch epoch) {
   if (!options_.accepts_rules && state_.rules().size() > 0) {
     return fail(
         Errc::kUnsupported,
-        "the cluster has ACLs, which this node does not enforce: everybody could access everything. Set "
-        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer and super.users, "
-        "or set allow_unenforced_acls=true to start nevertheless");
+        "the cluster has ACLs, which this node does not enforce: all clients would have all permissions. Set "
+        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer and super.users, or "
+        "set allow_unenforced_acls=true to start anyway");
   }
   for (const auto& [id, topic] : open_topics_)
     TRIBUTARY_ASSERT(state_.find_topic(id) == topic, "changes of {} would be lost", topic->name);

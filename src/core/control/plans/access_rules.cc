@@ -60,7 +60,7 @@ Checked<void> check_rule_host(std::string_view host, int16_t level) {
                     kNetworksMetadataVersion, level));
   if (security::is_network(host)) return {};
   return refuse(ErrorCode::kInvalidRequest,
-                "The host has a slash, but is no network such as 10.1.0.0/16 or 2001:db8::/32.");
+                "The host has a slash, but is not a network such as 10.1.0.0/16 or 2001:db8::/32.");
 }
 
 Checked<void> check_rule(const Rule& rule, int16_t level) {
@@ -126,9 +126,8 @@ std::string why_rules_must_wait(const Image& image, std::span<const NodeId> othe
   }
   if (nodes.empty()) return "";
   return fmt::format(
-      "These nodes have not reported that they enforce rules: {}. Upgrade them, set authorizer.class.name "
-      "and "
-      "restart them; remove those that are gone for good.",
+      "These nodes have not reported that they enforce ACLs: {}. Upgrade them, set authorizer.class.name and "
+      "restart them; remove any that are permanently lost.",
       fmt::join(nodes, ", "));
 }
 
@@ -185,7 +184,7 @@ Planned<wire::DeleteAclsResponse> plan_delete_acls(const OperationContext& conte
     if (removed.size() <= kMaxRecordsPerOperation && listed <= kMostListed) continue;
     refuse_all(
         planned.response, ErrorCode::kPolicyViolation,
-        context.arena.keep(fmt::format("Cannot remove more than {} rules at once; use narrower filters.",
+        context.arena.keep(fmt::format("Cannot remove more than {} ACLs at once; use narrower filters.",
                                        kMaxRecordsPerOperation)));
     return planned;
   }

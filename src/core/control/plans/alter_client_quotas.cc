@@ -50,7 +50,8 @@ QuotaEntity entity_of(const QuotaEntry& entry) {
 Checked<void> check_entity(const QuotaEntry& entry) {
   const QuotaEntity entity = entity_of(entry);
   if (entity.empty()) return invalid_quota("A quota needs a user, a client-id or an ip.");
-  if (entity.size() < entry.entity.size()) return invalid_quota("The entity names a type more than once.");
+  if (entity.size() < entry.entity.size())
+    return invalid_quota("The entity specifies a type more than once.");
   for (const auto& [type, name] : entity) {
     if (type != "user" && type != "client-id" && type != kIpEntity)
       return invalid_quota(fmt::format("The entity type '{:.100}' is not user, client-id or ip.", type));
@@ -113,7 +114,7 @@ Checked<RecordList> alter_quotas(const Image& image, const QuotaEntry& entry) {
   for (const QuotaOperation& operation : entry.ops) {
     if (!keys.insert(operation.key).second)
       return invalid_quota(
-          fmt::format("The entity names the quota '{:.100}' more than once.", operation.key));
+          fmt::format("The entity specifies the quota '{:.100}' more than once.", operation.key));
     if (!operation.remove) TRIBUTARY_TRY_API(check_quota(entity, operation));
     const ClientQuotaRecord record = quota_record(entity, operation);
     if (changes_quota(image, record)) records.add(record);
@@ -132,7 +133,7 @@ Planned<AlterClientQuotasResponse> plan_alter_client_quotas(const OperationConte
   for (size_t i = 0; i < request.entries.size(); ++i) {
     const QuotaEntry& entry = request.entries[i];
     auto records = times_named[entity_of(entry)] > 1
-                       ? invalid_quota("The request names this entity more than once.")
+                       ? invalid_quota("The request specifies this entity more than once.")
                        : alter_quotas(context.image, entry);
     if (records) {
       planned.records.append(*std::move(records));

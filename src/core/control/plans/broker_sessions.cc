@@ -454,7 +454,7 @@ bool BrokerSessions::must_wait(const OperationContext& context, const BrokerImag
   if (!is_late && (other_stops || can_improve)) return true;
   if (suffering > 0) {
     note_ = fmt::format(
-        "broker {} stops and leaves partitions below min.insync.replicas: {} in all, for example {}",
+        "broker {} is stopping and leaves partitions below min.insync.replicas: {} in all, for example {}",
         raw(broker.id), suffering, fmt::join(examples, ", "));
   }
   return false;

@@ -116,7 +116,7 @@ Checked<void> check_schemas(std::string_view topic, const ConfigMap& configs, co
     return refuse(
         ErrorCode::kInvalidConfig,
         has_registry
-            ? fmt::format("{} holds the schemas themselves, so it cannot demand one.", topic)
+            ? fmt::format("{} holds the schemas themselves, so it cannot require a schema.", topic)
             : fmt::format("{} needs the schema registry. Set schema.registry.listen on all nodes first.",
                           name));
   }
@@ -145,13 +145,12 @@ Checked<void> check_end_of_tiering(const ConfigMap& present, const ConfigMap& ne
   const std::string* deletes = find_value(&next, "remote.log.delete.on.disable");
   if (!needs_archive(&present) || needs_archive(&next) || (deletes != nullptr && *deletes == "true"))
     return {};
-  return refuse(
-      ErrorCode::kInvalidConfig,
-      "It is invalid to disable remote storage without deleting remote data: consumers would lose the "
-      "records that only the archive has. To keep them readable and stop copying, leave "
-      "remote.storage.enable=true and set remote.log.copy.disable=true, local.retention.ms=-2 and "
-      "local.retention.bytes=-2. To give them up, set remote.storage.enable=false together with "
-      "remote.log.delete.on.disable=true.");
+  return refuse(ErrorCode::kInvalidConfig,
+                "It is invalid to disable remote storage without deleting remote data: consumers would lose "
+                "the records that only the archive has. To keep them readable and stop copying, leave "
+                "remote.storage.enable=true and set remote.log.copy.disable=true, local.retention.ms=-2 and "
+                "local.retention.bytes=-2. To discard them, set remote.storage.enable=false together with "
+                "remote.log.delete.on.disable=true.");
 }
 
 Checked<void> check_broker_configs(ConfigMap& configs, const SettingNames& touched, bool cluster_default) {

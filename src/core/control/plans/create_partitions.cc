@@ -94,12 +94,13 @@ class PartitionCreator {
     }
     if (topic.name == kTransactionStateTopic) {
       return refuse(ErrorCode::kInvalidPartitions,
-                    "With more partitions, transactional ids would get other coordinators, and their "
+                    "With more partitions, transactional IDs would map to different coordinators, and their "
                     "transactions would hang.");
     }
     if (topic.name == kShareStateTopic) {
-      return refuse(ErrorCode::kInvalidPartitions,
-                    "With more partitions, share groups would get other coordinators, and lose their state.");
+      return refuse(
+          ErrorCode::kInvalidPartitions,
+          "With more partitions, share groups would map to different coordinators and lose their state.");
     }
     const int64_t additional = topic.count - present;
     if (topic.assignments && static_cast<int64_t>(topic.assignments->size()) != additional) {

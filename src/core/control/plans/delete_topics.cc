@@ -96,11 +96,10 @@ class TopicDeleter {
 
   void remove(const TopicImage& topic) {
     if (topic.name == wire::kSchemasTopic && !context_.values.get_string("schema.registry.listen").empty())
-      return answer(
-          wire::kSchemasTopic, topic.id,
-          ApiFault{ErrorCode::kPolicyViolation,
-                   "Records cannot be decoded without the schemas in this topic. To delete it all the same, "
-                   "first restart the controllers without schema.registry.listen."});
+      return answer(wire::kSchemasTopic, topic.id,
+                    ApiFault{ErrorCode::kPolicyViolation,
+                             "Records cannot be decoded without the schemas in this topic. To delete it "
+                             "anyway, first restart the controllers without schema.registry.listen."});
     wire::metadata::RemoveTopicRecord record;
     record.topic_id = topic.id;
     planned_.records.add(record);

@@ -56,9 +56,9 @@ constexpr config::Setting offload_setting(std::string_view name) {
 // clang-format off: one row of the table takes few lines
 constexpr config::Setting kGroupOnlySettings[] = {
     {.name = "errors.deadletterqueue.copy.record.enable", .type = config::ValueType::kBoolean,
-     .default_value = "false", .doc = "Whether the dead letters of a share group have the key and the value of their records."},
+     .default_value = "false", .doc = "Whether the dead-letter records of a share group include the key and the value of the original record."},
     {.name = kDeadLetterTopicSetting, .type = config::ValueType::kString, .default_value = "",
-     .doc = "Topic for the records that a share group rejects, or that reach its delivery limit."},
+     .doc = "Dead-letter topic for the records that a share group rejects, or that reach its delivery limit."},
     {.name = kShareResetSetting, .type = config::ValueType::kString, .default_value = "latest",
      .doc = "Where a share group begins in a new topic: `latest`, `earliest`, or `by_duration:PT1H` and the like."},
     {.name = "share.isolation.level", .type = config::ValueType::kString, .default_value = "read_uncommitted",
@@ -67,11 +67,11 @@ constexpr config::Setting kGroupOnlySettings[] = {
     {.name = "share.renew.acknowledge.enable", .type = config::ValueType::kBoolean, .default_value = "true",
      .doc = "Whether the members of a share group may renew their locks."},
     {.name = "streams.acceptable.recovery.lag", .type = config::ValueType::kLong, .default_value = "10000",
-     .allowed = "[0,]", .standing = config::Standing::kInternal, .doc = "Lag of a task's state that counts as caught up."},
+     .allowed = "[0,]", .standing = config::Standing::kInternal, .doc = "Maximum lag at which a task's state is considered caught up."},
     {.name = "streams.assignor.name", .type = config::ValueType::kString, .allowed = "sticky",
      .doc = "The assignor of a streams group. There is only `sticky`."},
     {.name = "streams.rack.aware.assignment.tags", .type = config::ValueType::kList, .default_value = "",
-     .doc = "Client tags whose lack a member of a streams group is told of."},
+     .doc = "Client tags that members of a streams group should set. A member is notified if it lacks one."},
     offload_setting("consumer.assignor.offload.enable"),
     offload_setting("share.assignor.offload.enable"),
     offload_setting("streams.assignor.offload.enable"),
@@ -130,9 +130,11 @@ Checked<void> check_group_text(const config::Setting& setting, std::string_view 
       return refuse(kInvalid, fmt::format("{}: {}", setting.name, *fault));
   }
   if (setting.name == kShareResetSetting && *text != "latest" && *text != "earliest" && !reset_age_in(*text))
-    return refuse(kInvalid, fmt::format("{} must be latest, earliest, or a duration of ISO 8601 as in "
-                                        "by_duration:P1DT12H, not '{}'.",
-                                        setting.name, *text));
+    return refuse(
+        kInvalid,
+        fmt::format(
+            "{} must be latest, earliest, or an ISO 8601 duration as in by_duration:P1DT12H, not '{}'.",
+            setting.name, *text));
   return {};
 }
 
@@ -143,7 +145,7 @@ Checked<void> check_group_value(std::string_view name, std::string_view text, co
   if (setting == nullptr) return refuse(kInvalid, fmt::format("Unknown group config name: {}", name));
   const auto value = parse_number<int32_t>(text);
   if (!value || *value < 0)
-    return refuse(kInvalid, fmt::format("{} must be a number from 0 up, not '{}'.", name, text));
+    return refuse(kInvalid, fmt::format("{} must be a non-negative number, not '{}'.", name, text));
   if (const int32_t least = broker_number(view, setting->least, 0); *value < least)
     return refuse(kInvalid, fmt::format("{} must be greater than or equal to {}, which is {}.", name,
                                         setting->least, least));
@@ -194,14 +196,14 @@ ShareSettings share_settings(const Image& image, const config::Values& values, N
 
 std::string dead_letter_fault(const DeadLetterTopic& topic) {
   if (topic_name_fault(topic.name) || topic.name.starts_with("__"))
-    return fmt::format("{:?} cannot be the name of a topic for dead letters; change the group's {}",
-                       topic.name, kDeadLetterTopicSetting);
+    return fmt::format("{:?} cannot be the name of a dead-letter topic; change the group's {}", topic.name,
+                       kDeadLetterTopicSetting);
   if (!topic.name.starts_with(topic.prefix))
     return fmt::format("the name {} does not start with {:?}; choose another topic, or change {}", topic.name,
                        topic.prefix, kDeadLetterPrefixSetting);
   if (topic.takes_letters.value_or(topic.is_created)) return {};
   if (topic.takes_letters)
-    return fmt::format("topic {} takes no dead letters; set {}=true for it", topic.name,
+    return fmt::format("topic {} does not accept dead-letter records; set {}=true for it", topic.name,
                        kTakesDeadLettersSetting);
   return fmt::format("topic {} does not exist; create it with {}=true, or set {}=true", topic.name,
                      kTakesDeadLettersSetting, kCreateDeadLetterTopicsSetting);

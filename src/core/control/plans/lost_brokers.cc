@@ -49,10 +49,12 @@ LostBrokers::Step update_spares(const Image& image) {
     if (is_needed == is_spare(image, id) || (is_needed && image.load(id).replicas > 0)) continue;
     LostBrokers::Step step;
     set_spare(id, is_needed, step.records);
-    step.note = is_needed
-                    ? fmt::format("broker {} is empty, and stands by to replace broker {} if that stays away",
-                                  raw(id), raw(*rack->second.begin()))
-                    : fmt::format("broker {} no longer stands by to replace another one", raw(id));
+    step.note =
+        is_needed
+            ? fmt::format(
+                  "broker {} is empty, and is on standby to replace broker {} if that broker does not return",
+                  raw(id), raw(*rack->second.begin()))
+            : fmt::format("broker {} is no longer on standby to replace another broker", raw(id));
     return step;
   }
   return {};
@@ -72,9 +74,8 @@ LostBrokers::Step take_over(const OperationContext& context, const BrokerImage& 
     RecordList records = mark_replaced(lost);
     records.append(std::move(moves));
     if (is_spare(context.image, id)) set_spare(id, false, records);
-    return {
-        fmt::format("broker {} takes over the replicas of broker {}, which is lost", broker.id, raw(lost.id)),
-        std::move(records)};
+    return {fmt::format("broker {} takes over the replicas of lost broker {}", broker.id, raw(lost.id)),
+            std::move(records)};
   }
   return {};
 }
@@ -98,9 +99,8 @@ LostBrokers::Step LostBrokers::replace(const OperationContext& context, const Br
                                        int64_t now_ms) {
   TRIBUTARY_ASSERT(lost.fenced, "broker {} is not lost", raw(lost.id));
   if (context.image.load(lost.id).replicas == 0)
-    return {
-        fmt::format("broker {}, which is lost, leaves the cluster: others have its replicas", raw(lost.id)),
-        unregister_broker(context, lost)};
+    return {fmt::format("unregistering lost broker {}: it no longer has any replicas", raw(lost.id)),
+            unregister_broker(context, lost)};
   Step step = take_over(context, lost);
   if (!step.records.empty() || now_ms < gone.heal_ms ||
       broker_text(context.image, context.values, context.node, kBalanceMode) != kHealingMode)
@@ -109,12 +109,12 @@ LostBrokers::Step LostBrokers::replace(const OperationContext& context, const Br
   if (!moves.goes_on) {
     gone.heal_ms = now_ms + kStuckPauseMs;
     if (std::exchange(gone.obstacle, moves.obstacle) != moves.obstacle && !moves.obstacle.empty())
-      step.note = fmt::format("the replicas of broker {}, which is lost, stay where they are: {}",
-                              raw(lost.id), moves.obstacle);
+      step.note =
+          fmt::format("the replicas of lost broker {} stay where they are: {}", raw(lost.id), moves.obstacle);
   }
   if (!moves.records.empty() && !lost.replaced) {
-    step.note = fmt::format(
-        "the other brokers of its rack take over the replicas of broker {}, which is lost", raw(lost.id));
+    step.note = fmt::format("the other brokers in the same rack take over the replicas of lost broker {}",
+                            raw(lost.id));
     step.records = mark_replaced(lost);
   }
   step.records.append(std::move(moves.records));

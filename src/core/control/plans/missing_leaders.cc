@@ -17,12 +17,13 @@ std::string describe_log(const LogEnd* log) {
   if (log->end_offset < 0) return "cannot open its log";
   const std::string end = fmt::format("ends at offset {} in epoch {}", log->end_offset, log->last_epoch);
   if (log->loss == static_cast<int8_t>(storage::LogLoss::Kind::kCopy))
-    return end + " and is a copy that may lack records";
+    return end + " and is a copy that may be missing records";
   return log->loss != 0 ? end + " and has lost records" : end;
 }
 
 void count_unnamed(std::vector<std::string>& lines, size_t all) {
-  if (all > lines.size()) lines.push_back(fmt::format("and so for {} more partitions", all - lines.size()));
+  if (all > lines.size())
+    lines.push_back(fmt::format("and likewise for {} more partitions", all - lines.size()));
 }
 
 }  // namespace
@@ -83,9 +84,10 @@ void MissingLeaders::note(const TopicImage& topic, size_t index, const Verdict& 
   for (const NodeId id : topic.partitions[index].replicas)
     logs.push_back(fmt::format("broker {} {}", raw(id), describe_log(log_of(id, topic, index))));
   (is_unclean ? notes_.unclean : notes_.elected)
-      .push_back(fmt::format("{}-{}: elected broker {}{}: {}", topic.name, index, raw(verdict.winner),
-                             is_unclean ? ", which may lack acknowledged records" : " by its log",
-                             fmt::join(logs, "; ")));
+      .push_back(fmt::format(
+          "{}-{}: elected broker {}{}: {}", topic.name, index, raw(verdict.winner),
+          is_unclean ? ", which may be missing acknowledged records" : " after comparing the replicas' logs",
+          fmt::join(logs, "; ")));
 }
 
 MissingLeaders::Notes MissingLeaders::take_notes() {

@@ -141,7 +141,7 @@ MoveStep spread_replicas(const OperationContext& context) {
   const size_t moving =
       count_moves(context.image, [](const PartitionImage& partition) { return partition.may_spread; });
   return plan.step(moving, [](placement::Planner& planner, size_t index) {
-    return planner.spread(index) ? Status{} : fail(Errc::kBusy, "no broker of another rack can take it");
+    return planner.spread(index) ? Status{} : fail(Errc::kBusy, "no broker in another rack can take it");
   });
 }
 

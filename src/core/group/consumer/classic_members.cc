@@ -64,8 +64,8 @@ Checked<void> ConsumerGroup::adopt(int32_t generation, bool is_stable, std::vect
       return refusal(
           ErrorCode::kGroupIdNotFound,
           fmt::format(
-              "Classic group {} cannot become a consumer group while it runs: member {} has data that only "
-              "its assignor understands. Change to a standard assignor first, or stop all members.",
+              "Classic group {} cannot become a consumer group while it is active: member {} has data that "
+              "only its assignor understands. Change to a standard assignor first, or stop all members.",
               id_, from.id));
     }
     Profile profile;

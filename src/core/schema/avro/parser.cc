@@ -115,8 +115,8 @@ class TypeReader {
   Status check_name(std::string_view name, std::string_view of) const {
     if (is_name(name, origin_)) return {};
     return refuse(fmt::format(
-        "'{:.100}' cannot be {}: it must begin with a letter or _, and go on with letters, digits or _", name,
-        of));
+        "'{:.100}' cannot be {}: it must begin with a letter or _, and continue with letters, digits or _",
+        name, of));
   }
 
   Result<const Node*> read(const JsonTree& json, const std::string& space) {

@@ -177,7 +177,7 @@ class Compiler {
     if (marks_[node.number] == Mark::kChecked) return {};
     if (std::exchange(marks_[node.number], Mark::kOpen) == Mark::kOpen)
       return fail(Errc::kInvalidArgument,
-                  "the $refs form a circle that never goes into a property or an item");
+                  "the $refs form a cycle that never goes into a property or an item");
     if (depth > kDeepestSchema)
       return fail(Errc::kTooLarge, fmt::format("a chain of $refs has more than {} links", kDeepestSchema));
     for (const Node* next : node.beside()) TRIBUTARY_TRY(check_circles(*next, depth + 1));

@@ -141,7 +141,7 @@ class Inclusion {
   bool counts(const Node& reader, const Facts& writer, Count Node::* which, std::string_view keyword) {
     const Count read = reader.*which, written = writer.count(which);
     if (read.least > written.least)
-      return refuse("the reader's min{} of {} is more than the writer demands", keyword, read.least);
+      return refuse("the reader's min{} of {} is more than the writer requires", keyword, read.least);
     return read.most >= written.most ||
            refuse("the reader's max{} of {} is less than the writer allows", keyword, read.most);
   }
@@ -150,21 +150,21 @@ class Inclusion {
     for (const Bound& bound : reader.bounds) {
       const auto implies = [&](const Bound& written) { return written.implies(bound); };
       if (!some_fact(writer, [&](const Node& fact) { return std::ranges::any_of(fact.bounds, implies); }))
-        return refuse("the reader demands {}, but the writer does not; a bound may only loosen",
+        return refuse("the reader requires {}, but the writer does not; a bound may only loosen",
                       bound.text());
     }
     return !reader.factor || ((writer.kinds & kFraction) == 0 && is_multiple(1, *reader.factor)) ||
            some_fact(
                writer,
                [&](const Node& fact) { return fact.factor && is_multiple(*fact.factor, *reader.factor); }) ||
-           refuse("the reader demands a multiple of {}, but the writer does not",
+           refuse("the reader requires a multiple of {}, but the writer does not",
                   static_cast<double>(*reader.factor));
   }
 
   bool strings(const Node& reader, const Facts& writer) {
     if (reader.pattern &&
         !some_fact(writer, [&](const Node& fact) { return fact.pattern == reader.pattern; }))
-      return refuse("the writer lacks the reader's pattern '{}'; a pattern may only go",
+      return refuse("the writer lacks the reader's pattern '{}'; a pattern may only be removed",
                     shown_name(*reader.pattern));
     return counts(reader, writer, &Node::length, "Length");
   }
@@ -197,7 +197,7 @@ class Inclusion {
 
   bool arrays(const Node& reader, const Facts& writer) {
     if (reader.has_unique_items && !some_fact(writer, [](const Node& fact) { return fact.has_unique_items; }))
-      return refuse("the reader demands unique items, but the writer does not");
+      return refuse("the reader requires unique items, but the writer does not");
     const Count& wanted = reader.contained_count;
     const auto contains_enough = [&](const Node& fact) {
       return fact.contains != nullptr && fact.contained_count.least >= wanted.least &&
@@ -206,7 +206,7 @@ class Inclusion {
                                         : is_same(reader.contains, fact.contains));
     };
     if (reader.contains != nullptr && !some_fact(writer, contains_enough))
-      return refuse("the reader's 'contains' demands more than the writer");
+      return refuse("the reader's 'contains' requires more than the writer");
     return counts(reader, writer, &Node::item_count, "Items");
   }
 

@@ -131,7 +131,7 @@ class KeywordReader {
       const Json* value = find(keyword);
       if (value == nullptr) continue;
       if (kind_of(*value) != kInteger || number_of(*value) < 0)
-        return refuse(keyword, "a whole number from 0 on");
+        return refuse(keyword, "a non-negative integer");
       *number = static_cast<uint64_t>(std::min<long double>(number_of(*value), UINT64_MAX));
     }
   }

@@ -63,7 +63,7 @@ class Validator {
     for (const Bound& bound : node.bounds)
       if (!bound.admits(number_of(value))) return refuse("{} is not {}", shown(value), bound.text());
     return !node.factor || is_multiple(number_of(value), *node.factor) ||
-           refuse("{} is no multiple of {}", shown(value), static_cast<double>(*node.factor));
+           refuse("{} is not a multiple of {}", shown(value), static_cast<double>(*node.factor));
   }
 
   bool check_string(const Node& node, std::string_view text) {

@@ -131,7 +131,7 @@ class RecordWriter {
     return false;
   }
   bool misfit(const Json& json, std::string_view wanted) {
-    return fault(fmt::format("{} is no valid {}", shown(json), wanted));
+    return fault(fmt::format("{} is not a valid {}", shown(json), wanted));
   }
   bool fault_in(std::string_view step) {
     path_.insert(0, fmt::format(".{}", step.substr(0, kShownText)));

@@ -151,7 +151,7 @@ class Linker {
 
   Result<const File*> link(const std::string& path, Source& source) {
     if (std::ranges::count(open_, path) > 0)
-      return invalid(fmt::format("the imports form a circle through '{}'", printable(path)));
+      return invalid(fmt::format("the imports form a cycle through '{}'", printable(path)));
     if (open_.size() == kDeepestImport)
       return fail(Errc::kTooLarge, fmt::format("the imports have more than {} levels", kDeepestImport));
     open_.push_back(path);
@@ -227,7 +227,7 @@ Result<Compiled> build(std::string_view text, const std::vector<Import>& imports
       compiled.is_printable ? print_with(*compiled.file, compiled.entries, false) : std::string(text);
   return compiled;
 } catch (const pb::FatalException& failed_check) {
-  return invalid("Protobuf's library refuses the schema: " + printable(failed_check.message()));
+  return invalid("the Protobuf library rejects the schema: " + printable(failed_check.message()));
 }
 
 Result<Compiled> compile(std::string_view text, const std::vector<Import>& imports) {

@@ -208,7 +208,7 @@ class JsonPrinter {
     for (size_t i = pieces.begin; i < pieces.end; ++i) bytes += as_text(fields_.values[i].wire.bytes);
     Special special;
     const auto text = special.ParseFromString(bytes) ? special_text(special) : std::nullopt;
-    if (!text) return fields_.fault(fmt::format("this is no valid {}", type.name()));
+    if (!text) return fields_.fault(fmt::format("this is not a valid {}", type.name()));
     put_json_string(*text, out_);
     return true;
   }

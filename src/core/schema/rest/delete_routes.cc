@@ -11,9 +11,10 @@ Answer<void> check_unreferenced(const Exchange& exchange, const std::vector<Vers
     for (const VersionPtr& referrer : exchange.store.referrers(*version)) {
       if (leaving.contains(referrer) || (referrer->is_deleted && !is_permanent)) continue;
       if (!exchange.rights.has(Right::kList, referrer->subject))
-        return refuse(kIsReferenced,
-                      "Version {} of '{}' is referenced by a subject that this login may not list",
-                      version->number, version->subject);
+        return refuse(
+            kIsReferenced,
+            "Version {} of '{}' is referenced by a subject that this user is not authorized to list",
+            version->number, version->subject);
       return refuse(kIsReferenced,
                     "Version {} of '{}' is referenced by version {} of '{}'; delete that first",
                     version->number, version->subject, referrer->number, referrer->subject);

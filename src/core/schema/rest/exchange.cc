@@ -209,7 +209,7 @@ Answer<VersionPtr> Exchange::version(const std::string& subject, std::string_vie
                                      bool with_deleted) const {
   const int32_t wanted = number == "latest" ? -1 : parse_number<int32_t>(number).value_or(0);
   if (wanted == 0 || wanted < -1)
-    return refuse(kInvalidVersion, "'{}' is not a valid version: use a number from 1 on, or latest", number);
+    return refuse(kInvalidVersion, "'{}' is not a valid version: use a positive number, or latest", number);
   VersionPtr found = store.find(subject, wanted);
   if (found && (with_deleted || !found->is_deleted)) return found;
   REST_ASSIGN(const auto all, versions(subject, with_deleted));

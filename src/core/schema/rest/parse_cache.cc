@@ -58,7 +58,7 @@ Result<std::vector<Import>> ParseCache::imports(Walk& walk, const Version& versi
     if (!target) return bad_reference(reference, "leads to no schema");
     if (!walk.done.contains(target->definition)) {
       if (std::ranges::count(walk.path, target->definition) > 0)
-        return bad_reference(reference, "forms a circle");
+        return bad_reference(reference, "forms a cycle");
       if (walk.path.size() > kDeepestReference || walk.done.size() >= kMostReferences)
         return bad_reference(reference, fmt::format("is beyond the limit of {} references on {} levels",
                                                     kMostReferences, kDeepestReference));

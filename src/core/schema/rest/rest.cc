@@ -84,7 +84,8 @@ Answer<Json> run(Exchange& exchange) {
   if (names_context(path)) {
     const std::string_view name = trim(path[1], ":");
     exchange.context = fmt::format("{}{}", name.starts_with('.') ? "" : ".", name);
-    if (name.find(':') != std::string_view::npos) return refuse(kInvalidSubject, "'{}' is no context", name);
+    if (name.find(':') != std::string_view::npos)
+      return refuse(kInvalidSubject, "'{}' is not a valid context", name);
     path = path.subspan(2);
   }
   bool has_other_method = false;

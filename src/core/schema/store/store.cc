@@ -172,8 +172,9 @@ void Store::note_id(const VersionPtr& version) {
     if (is_rival && rivals_.count(version->id) == 0)
       rivals_.insert({{version->id, other}, {version->id, version}});
     if (totals_.overlap.empty() && (is_rival || (is_main_context(*version) && is_main_context(*other))))
-      totals_.overlap = fmt::format("{} and {} have given the id {} to different schemas", cluster_of(*other),
-                                    is_rival ? "its successor" : cluster_of(*version), version->id);
+      totals_.overlap =
+          fmt::format("{} and {} have assigned the ID {} to different schemas", cluster_of(*other),
+                      is_rival ? "its successor" : cluster_of(*version), version->id);
   }
 }
 

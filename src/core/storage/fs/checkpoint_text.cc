@@ -19,7 +19,7 @@ std::string_view take_line(std::string_view& text) {
 
 Result<std::vector<std::string_view>> parse_checkpoint(std::string_view text) {
   // Without a newline at the end, the last number may be cut off.
-  if (!text.ends_with('\n')) return fail(Errc::kCorruption, "checkpoint does not end with a line");
+  if (!text.ends_with('\n')) return fail(Errc::kCorruption, "checkpoint does not end with a newline");
   if (take_line(text) != "0") return fail(Errc::kCorruption, "checkpoint is not of version 0");
   const auto count = parse_number<size_t>(take_line(text));
   if (!count) return fail(Errc::kCorruption, "checkpoint has no count");
@@ -28,7 +28,8 @@ Result<std::vector<std::string_view>> parse_checkpoint(std::string_view text) {
     const std::string_view line = take_line(text);
     if (!line.empty()) lines.push_back(line);
   }
-  if (lines.size() != count) return fail(Errc::kCorruption, "checkpoint has another count than entries");
+  if (lines.size() != count)
+    return fail(Errc::kCorruption, "checkpoint count does not match the number of entries");
   return lines;
 }
 

@@ -70,7 +70,7 @@ Result<size_t> FutureLog::run(Step& step) {
   TRIBUTARY_ASSIGN(const size_t size, step.copy->size(ReadMode::kBlocking));
   std::vector<uint8_t> buffer(size);
   TRIBUTARY_ASSIGN(const auto outcome, step.copy->execute(buffer, ReadMode::kBlocking));
-  if (outcome.bytes == 0) return fail(Errc::kCorruption, "the log ends before its end");
+  if (outcome.bytes == 0) return fail(Errc::kCorruption, "the log has no data before its end offset");
   const size_t segments = log_->segment_count();
   TRIBUTARY_TRY(log_->append_as_follower(ByteView(buffer).first(outcome.bytes)));
   TRIBUTARY_TRY(log_->write_staged());

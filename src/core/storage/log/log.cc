@@ -24,15 +24,14 @@ Log::Impl::Impl(LogOptions options)
 
 Status Log::Impl::why_not_open() const {
   if (closed) return fail(Errc::kInvalidArgument, fmt::format("{} is closed", *directory));
-  return fail(Errc::kIo,
-              fmt::format("a sync or a change of {} failed: what is on the disk is not known, and nothing is "
-                          "taken until the broker is started again",
-                          *directory));
+  return fail(Errc::kIo, fmt::format("a sync or a change of {} failed: the state on disk is unknown, so "
+                                     "writes are rejected until the broker is restarted",
+                                     *directory));
 }
 
 tl::unexpected<Error> Log::Impl::give_up(std::string_view what, const Error& why) {
   in_doubt = true;
-  Error error{Errc::kIo, fmt::format("{} of {} failed half-way: {}", what, *directory, why.message)};
+  Error error{Errc::kIo, fmt::format("{} of {} failed partway: {}", what, *directory, why.message)};
   fs.give_up(*directory, error);
   return tl::unexpected<Error>(std::move(error));
 }

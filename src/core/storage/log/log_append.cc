@@ -59,9 +59,9 @@ tl::expected<AppendInfo, AppendError> Log::Impl::append(Validation batch, Leader
   if (!batch) return tl::unexpected<AppendError>(std::move(batch).error());
   const MutableBytes bytes = batch->rebuilt.empty() ? batch->original : MutableBytes(batch->rebuilt);
   if (static_cast<int64_t>(bytes.size()) > config.segment_bytes) {
-    return refuse(
-        ErrorCode::kRecordListTooLarge,
-        fmt::format("the record batch has {} bytes; a segment has {}", bytes.size(), config.segment_bytes));
+    return refuse(ErrorCode::kRecordListTooLarge,
+                  fmt::format("the record batch has {} bytes, more than the segment size of {}", bytes.size(),
+                              config.segment_bytes));
   }
   BatchHeader header = *BatchHeader::decode(bytes);
   std::optional<EndMarker> marker;
@@ -121,7 +121,7 @@ Status Log::Impl::append_as_follower(ByteView batches, LeaderEpoch newest) {
     }
     if (header.base_offset < next) {
       return fail(Errc::kOutOfRange,
-                  fmt::format("fetched offset {} is below {}, the next one", header.base_offset, next));
+                  fmt::format("fetched offset {} is below the next offset {}", header.base_offset, next));
     }
     next = header.last_offset + 1;
     views.push_back(*batch);

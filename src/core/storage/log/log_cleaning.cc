@@ -173,7 +173,7 @@ Result<SegmentRemoval> Log::Impl::swap_cleaned(Cleaning& pass) {
   TRIBUTARY_ASSERT(!made.empty() && made.front() == sources.front().segment->base);
   if (Status swapped = swap.run(sources, made); !swapped) {
     cancel_cleaning();
-    if (!swap.undo()) return give_up("a swap", swapped.error());
+    if (!swap.undo()) return give_up("a segment swap", swapped.error());
     return tl::unexpected<Error>(swapped.error());
   }
   SegmentList list(sealed->begin(), sealed->begin() + static_cast<ptrdiff_t>(*at));

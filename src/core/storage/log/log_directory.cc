@@ -53,7 +53,7 @@ Result<DirectoryIdentity> parse_identity(std::string_view text, const std::strin
   const std::string_view node = value_or_empty(properties, "node.id");
   const auto node_id = parse_number<int32_t>(node);
   if (!node.empty() && !node_id)
-    return fail(Errc::kInvalidArgument, fmt::format("{}: node.id is no number", path));
+    return fail(Errc::kInvalidArgument, fmt::format("{}: node.id is not a number", path));
   if (node_id) identity.node_id = NodeId{*node_id};
   const std::string_view directory_id = value_or_empty(properties, "directory.id");
   const auto id = Uuid::parse(directory_id);
@@ -117,7 +117,7 @@ Result<std::unique_ptr<LogDirectory>> LogDirectory::open(FileSystem& fs, std::st
     if (foreign != entries.end()) {
       return fail(Errc::kInvalidArgument,
                   fmt::format("{} has no meta.properties but is not empty: it holds {}; restore that file if "
-                              "the directory is this node's, or name an empty directory in log.dirs",
+                              "the directory is this node's, or specify an empty directory in log.dirs",
                               opened->path_, foreign->name));
     }
   }

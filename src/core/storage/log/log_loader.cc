@@ -243,7 +243,7 @@ Status LogLoader::check_damage(const LoadedSegment& loaded, bool is_last) const 
                    is_damaged(*segment.log, {segment.size, loaded.file_size, loaded.next_offset, is_last}));
   if (!damaged) return {};
   return fail(Errc::kCorruption,
-              fmt::format("{} is damaged at byte {}, and intact records follow",
+              fmt::format("{} is corrupt at byte {}, and intact records follow",
                           segment_path(*log_->directory, segment.base, kLogSuffix), segment.size));
 }
 

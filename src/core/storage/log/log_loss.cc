@@ -11,7 +11,7 @@ namespace tributary::storage {
 
 std::string describe(const LogLoss& loss) {
   if (loss.kind == LogLoss::Kind::kDisk) return "its disk was replaced";
-  if (loss.kind == LogLoss::Kind::kCopy) return "it is a copy, and may lack records";
+  if (loss.kind == LogLoss::Kind::kCopy) return "it is a copy, and may be missing records";
   if (loss.to <= loss.from) return "records are missing";
   return fmt::format("offsets {} to {} are missing", loss.from, loss.to - 1);
 }

@@ -33,7 +33,7 @@ class DirectorySync final : public File {
   }
 
  private:
-  static tl::unexpected<Error> not_a_file() { return fail(Errc::kUnsupported, "a directory is no file"); }
+  static tl::unexpected<Error> not_a_file() { return fail(Errc::kUnsupported, "a directory is not a file"); }
   Status sync_file(std::string_view name) {
     auto file = fs_->open(join_path(*path_, name), OpenMode::kReadWrite);
     if (!file)

@@ -204,7 +204,7 @@ tl::expected<void, AppendError> check_rest(ByteView rest) {
   if (next || next.error().code == Errc::kUnsupported)
     return refuse(ErrorCode::kInvalidRecord, "exactly one record batch is allowed for a partition");
   if (next.error().code == Errc::kTooLarge) return {};
-  return refuse(ErrorCode::kCorruptMessage, "what follows the record batch is none");
+  return refuse(ErrorCode::kCorruptMessage, "the data after the record batch is not a valid batch");
 }
 
 // Returns the batch in `bytes`. It must be exactly one whole batch with an allowed size and a matching CRC.

@@ -42,7 +42,8 @@ Result<std::optional<BatchScanner::Item>> BatchScanner::next() {
     return ByteView{buffer_.data() + (position_ - buffer_position_), size};
   };
   TRIBUTARY_ASSIGN(const BatchHeader header, BatchHeader::decode(view(wire::kBatchHeaderSize)));
-  if (header.size > end_ - position_) return fail(Errc::kCorruption, "a batch goes over the end of the file");
+  if (header.size > end_ - position_)
+    return fail(Errc::kCorruption, "a batch extends past the end of the file");
   const size_t needed = depth_ == Depth::kWhole ? static_cast<size_t>(header.size) : wire::kBatchHeaderSize;
   TRIBUTARY_TRY(ensure(needed));
   const Item item{position_, header, view(needed)};

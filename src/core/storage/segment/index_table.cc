@@ -34,7 +34,7 @@ template <size_t kSize>
 Result<std::array<uint8_t, kSize>> read_entry(const File& file, size_t i, ReadMode mode) {
   std::array<uint8_t, kSize> entry;
   TRIBUTARY_ASSIGN(const size_t got, file.read_at(i * kSize, entry, mode));
-  if (got < kSize) return fail(Errc::kCorruption, "index shorter than its size says");
+  if (got < kSize) return fail(Errc::kCorruption, "the index is shorter than its recorded size");
   return entry;
 }
 
@@ -180,7 +180,7 @@ Result<TimeEntry> floor_time_in_file(const File& time_index, Offset base, Timest
 
 Result<OffsetEntry> last_offset_entry(const File& offset_index, Offset base) {
   TRIBUTARY_ASSIGN(const uint64_t size, offset_index.size());
-  if (size % kOffsetEntrySize != 0) return fail(Errc::kCorruption, "offset index of odd size");
+  if (size % kOffsetEntrySize != 0) return fail(Errc::kCorruption, "the offset index has an invalid size");
   if (size == 0) return OffsetEntry{base, 0};
   TRIBUTARY_ASSIGN(const auto entry, read_entry<kOffsetEntrySize>(offset_index, size / kOffsetEntrySize - 1,
                                                                   ReadMode::kBlocking));
@@ -189,7 +189,7 @@ Result<OffsetEntry> last_offset_entry(const File& offset_index, Offset base) {
 
 Result<TimeEntry> last_time_entry(const File& time_index, Offset base) {
   TRIBUTARY_ASSIGN(const uint64_t size, time_index.size());
-  if (size % kTimeEntrySize != 0) return fail(Errc::kCorruption, "time index of odd size");
+  if (size % kTimeEntrySize != 0) return fail(Errc::kCorruption, "the time index has an invalid size");
   if (size == 0) return TimeEntry{kNoTimestamp, base};
   TRIBUTARY_ASSIGN(const auto entry,
                    read_entry<kTimeEntrySize>(time_index, size / kTimeEntrySize - 1, ReadMode::kBlocking));

@@ -67,7 +67,7 @@ Status decode_snapshot(ByteView bytes, TimestampMs now, int64_t idle_ms, Produce
   }
   const auto count = load_be<int32_t>(bytes.data() + kCrcStart);
   if (count < 0 || bytes.size() != kHeaderSize + static_cast<size_t>(count) * kEntrySize) {
-    return fail(Errc::kCorruption, "producer snapshot has another size than its count says");
+    return fail(Errc::kCorruption, "producer snapshot size does not match its entry count");
   }
   std::vector<std::pair<int64_t, ProducerEntry>> entries;
   for (const uint8_t* at = bytes.data() + kHeaderSize; at < bytes.data() + bytes.size(); at += kEntrySize) {

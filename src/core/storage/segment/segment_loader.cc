@@ -125,13 +125,13 @@ Result<LoadedSegment> load_segment(const SegmentPlaceInfo& place, Offset base, T
     TRIBUTARY_ASSIGN(const auto item, tail.next());
     if (!item) break;
     if (item->header.base_offset < loaded.next_offset || !segment.fits(item->header.last_offset)) {
-      return fail(Errc::kCorruption, "the offsets of the segment's tail do not rise");
+      return fail(Errc::kCorruption, "the offsets of the segment's tail do not increase");
     }
     loaded.next_offset = item->header.last_offset + 1;
     loaded.last_epoch = item->header.leader_epoch;
   }
   if (segment.times.last().offset >= loaded.next_offset && segment.times.count() > 0) {
-    return fail(Errc::kCorruption, "the time index reaches over the end of the segment");
+    return fail(Errc::kCorruption, "the time index extends past the end of the segment");
   }
   TRIBUTARY_TRY(find_max_timestamp(segment));
   TRIBUTARY_TRY(read_first_timestamp(segment));

@@ -47,7 +47,7 @@ Result<std::shared_ptr<const StoredSegment>> StoredSegment::create(FileSystem& f
                                 [](const auto&, const auto&, ByteView) { return Status{}; }));
   ActiveSegment& segment = *loaded.segment;
   if (segment.size != batches.size() || loaded.next_offset > next)
-    return fail(Errc::kCorruption, fmt::format("the batch at position {} is damaged", segment.size));
+    return fail(Errc::kCorruption, fmt::format("the batch at position {} is corrupt", segment.size));
   segment.aborted_count = txn_index.size() / kTxnEntrySize;
   TRIBUTARY_TRY(segment.write_indexes(fs, directory));
   auto kept = std::make_shared<const KeptSegments>(

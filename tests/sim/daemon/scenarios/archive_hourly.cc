@@ -184,7 +184,7 @@ void damaged_object_is_named(Site& site) {
   std::string content = object_at(key);
   put_back({{key, content.replace(content.find("value"), 5, "VALUE")}});
   turn_files_on(site);
-  expect_problem(site, {key, "damaged"});
+  expect_problem(site, {key, "corrupt"});
   EXPECT(has_no_mark());
   lose({key});
   expect_rows(numbers(0, 30));

@@ -67,7 +67,7 @@ void new_brokers_get_their_share(Site& site) {
     site.produce("bids", Range{0, partition == 0 ? 900 : 300, 10'000}, partition);
   site.form({4, 5, 6});
   EXPECT(has(site.tool("cluster health"),
-             "broker 5 has no replicas. To give it its share, run: tributary topic reassign --all"));
+             "broker 5 has no replicas. To move replicas to it, run: tributary topic reassign --all"));
   says(site.attempt("topic reassign --all --dry-run"), 0,
        {"broker 4 (rack a): 0B in 0 replicas now", "the moves would copy"});
   site.tool("topic reassign --all --wait");
@@ -86,7 +86,7 @@ void stopped_broker_keeps_its_rack(Site& site) {
   site.tool("config set --broker-defaults balance.mode=spares");
   site.form({4});
   site.stop({2});
-  says(site.attempt("topic reassign --all --wait"), 0, {"broker 2 does not run"});
+  says(site.attempt("topic reassign --all --wait"), 0, {"broker 2 is not running"});
   EXPECT(count_on(site, 2) == kPartitions && count_on(site, 4) == kPartitions / 2);
 }
 
@@ -170,13 +170,13 @@ void nothing_moves_until_healing_is_turned_on(Site& site) {
 void expect_obstacle(Site& site, std::string_view obstacle) {
   EVENTUALLY(site.count_logs_with(obstacle) > 0);
   THROUGHOUT(4 * kDelay, moves(site) == 0);
-  EXPECT(count_of(site.log(site.controller()), "the replicas of broker 4, which is lost, stay") == 1);
+  EXPECT(count_of(site.log(site.controller()), "the replicas of lost broker 4 stay") == 1);
 }
 
 void lost_rack_is_waited_for(Site& site) {
   form(site);
   site.kill({1, 4});
-  expect_obstacle(site, "no other broker of its rack");
+  expect_obstacle(site, "no other broker in its rack");
 }
 
 void many_lost_brokers_are_waited_for(Site& site) {

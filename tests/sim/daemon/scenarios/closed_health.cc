@@ -48,7 +48,7 @@ void listener_with_expired_certificate(Site& site) {
   const ClosedSite closed(site, NodeLogin::kPlain);
   closed.certify(2, {.lifetime = 10 * kSecond});
   os::sleep(12 * kSecond);
-  EXPECT(site.status(2) == 503 && has(site.readiness(2), "admits nobody"));
+  EXPECT(site.status(2) == 503 && has(site.readiness(2), "rejects all clients"));
   EXPECT(site.status(1) == 200);
   closed.certify(2, {});
   site.wait_until_ready({2});
@@ -59,7 +59,7 @@ void listener_with_expired_authorities(Site& site) {
   const ClosedSite closed(site, NodeLogin::kCertificate);
   closed.trust(2, {0}, 10 * kSecond);
   os::sleep(12 * kSecond);
-  EXPECT(site.status(2) == 503 && has(site.readiness(2), "all authorities in node2.trust have expired"));
+  EXPECT(site.status(2) == 503 && has(site.readiness(2), "all CA certificates in node2.trust have expired"));
 }
 
 void broker_keeps_its_stores_for_the_controllers(Site& site) {
@@ -84,7 +84,7 @@ void new_name_is_no_super_user(Site& site) {
   closed.certify(1, {.name = "other"});
   WITHIN(kShowsWithin, closed.has_problem(1, "certificate_reload") && closed.has_problem(1, "start_check"));
   EXPECT(!closed.has_problem(1, "peer_connection"));
-  says(closed.can_stop(1), 1, {"would not come back", "User:other, which is not in super.users"});
+  says(closed.can_stop(1), 1, {"would fail to restart", "User:other, which is not in super.users"});
   EXPECT(!has(site.log(2), "audit: denied"));
   closed.certify(1, {});
   expect_all_well(closed);
@@ -108,7 +108,7 @@ void files_that_would_not_start(Site& site) {
   const std::pair<std::function<void()>, const char*> mistakes[] = {
       {[&] { closed.set(1, "log.retension.ms", "1"); }, "unknown setting"},
       {[&] { closed.set(1, "log.dirs", "/disk0/elsewhere"); }, "look for its data in /disk0/elsewhere"},
-      {[&] { closed.set(1, "state.dir", "node1.pem/state"); }, "may not write to node1.pem/state"},
+      {[&] { closed.set(1, "state.dir", "node1.pem/state"); }, "no permission to write to node1.pem/state"},
       {[&] {
          closed.set(1, "process.roles", "broker"),
              closed.set(1, "listeners", "CLIENTS://node1:9092,INTERNAL://node1:9094");
@@ -119,17 +119,17 @@ void files_that_would_not_start(Site& site) {
       {[&] { closed.set(1, "authorizer.class.name", ""); }, "the cluster has ACLs"},
       {[&] { std::filesystem::remove(closed.key_store(1)); }, "node1.pem"},
       {[&] { closed.log_in_as(1, "node", "typo", "typo"); }, "refused the PLAIN login"},
-      {[&] { closed.log_in_as(1, "node", "node-secret", "typo"); }, "whose password listener"},
+      {[&] { closed.log_in_as(1, "node", "node-secret", "typo"); }, "would not accept its password"},
       {[&] {
          closed.set(1, "inter.broker.listener.name", "CLIENTS"), closed.set(1, "super.users", "User:admin");
        },
        "super.users"},
       {[&] { closed.move_stores(1), closed.trust(1, {0, 1}), closed.certify(1, {.authority = 1}); },
-       "would not trust this one"}};
+       "would not trust this node's certificate"}};
   for (const auto& [make, cause] : mistakes) {
     make();
     closed.save(1);
-    says(closed.can_stop(1), 1, {"node 1: this node would not come back", cause});
+    says(closed.can_stop(1), 1, {"node 1: this node would fail to restart", cause});
     says(closed.health(), 1, {cause});
     EXPECT(site.status(1) == 200);
     says(closed.tool("broker can-stop 1 --no-start-check"), 0);
@@ -170,7 +170,7 @@ void stores_from_the_metadata(Site& site) {
   os::sleep(2 * kSecond);
   closed.certify(2, {.authority = 1});
   os::sleep(2 * kSecond);
-  says(closed.can_stop(1), 1, {"would not come back", "is not trusted"});
+  says(closed.can_stop(1), 1, {"would fail to restart", "is not trusted"});
   EXPECT(!closed.has_problem(1, "peer_connection"));
 }
 
@@ -178,7 +178,7 @@ void other_names_for_certificates(Site& site) {
   const ClosedSite closed(site, NodeLogin::kCertificate);
   closed.set(1, "ssl.principal.mapping.rules", "DEFAULT");
   closed.save(1);
-  says(closed.can_stop(1), 1, {"it would be User:CN=node"});
+  says(closed.can_stop(1), 1, {"principal would be User:CN=node"});
   closed.set(1, "super.users", "User:admin;User:CN=node");
   closed.save(1);
   says(closed.can_stop(1), 0);
@@ -191,7 +191,7 @@ void reload_without_the_user_of_another_node(Site& site) {
       1, "plain.sasl.jaas.config",
       R"(org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="x" user_admin="x";)");
   site[1].reload();
-  EVENTUALLY(has(site.log(1), "whom the files no longer have"));
+  EVENTUALLY(has(site.log(1), "that user is no longer in the configuration"));
   THROUGHOUT(10 * kSecond, !closed.has_problem(2, "peer_connection"));
 }
 
@@ -199,7 +199,7 @@ void variable_that_the_process_lacks(Site& site) {
   site.form();
   site[1].settings["broker.rack"] = "${RACK_OF_THE_NEXT_START}";
   site[1].write_settings();
-  says(site.attempt("broker can-stop 1"), 1, {"cannot tell", "--check-config"});
+  says(site.attempt("broker can-stop 1"), 1, {"cannot verify", "--check-config"});
   EXPECT(has(site.tool("cluster health"), "RACK_OF_THE_NEXT_START"));
   site.tool("broker can-stop 2");
 }
@@ -211,7 +211,7 @@ void reload_with_a_wrong_password(Site& site) {
     site[node].reload();
     EVENTUALLY(has(site.log(node), "the previous ones stay"));
   }
-  says(closed.can_stop(1), 1, {"would not come back"});
+  says(closed.can_stop(1), 1, {"would fail to restart"});
   EXPECT(!closed.has_problem(1, "peer_connection"));
   says(closed.set_password("node", "next-secret"), 0);
   expect_all_well(closed);
@@ -228,7 +228,7 @@ void user_of_a_controller(Site& site) {
   for (const int node : closed.nodes) closed.set(node, "super.users", "User:admin;User:node;User:other");
   site.stop({1, 2, 4});
   site.start(closed.nodes);
-  WITHIN(kPatience, has(closed.tool("user delete other --dry-run").errors, "is the nodes' own user"));
+  WITHIN(kPatience, has(closed.tool("user delete other --dry-run").errors, "is the inter-broker user"));
 }
 
 void one_node_left_open(Site& site) {
@@ -269,7 +269,7 @@ void dead_brokers_are_named_first(Site& site) {
   site.tool("topic create orders");
   site.kill({3});
   os::sleep(10 * kSecond);
-  says(site.attempt("cluster health"), 1, {"cluster: broker 3 does not answer, "});
+  says(site.attempt("cluster health"), 1, {"cluster: broker 3 does not respond, "});
   site.kill({2});
   os::sleep(10 * kSecond);
   const Outcome health = site.attempt("cluster health");

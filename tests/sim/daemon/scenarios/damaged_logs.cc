@@ -223,8 +223,8 @@ void internal_records_are_set_aside(Site& site) {
   site.stop({1});
   site.files(1).make_folder(folder);
   site.start({1});
-  EVENTUALLY(has(site.attempt("cluster health").output, "lacks; delete the folder, because"));
-  EXPECT(has(site.on(1).attempt("topic resend {}", folder).errors, "would bring old states back"));
+  EVENTUALLY(has(site.attempt("cluster health").output, "does not have; delete the folder, because"));
+  EXPECT(has(site.on(1).attempt("topic resend {}", folder).errors, "would restore outdated state"));
 }
 
 const Subject kSubject("damaged-logs",

@@ -22,7 +22,7 @@ os::Machine& restart_with_stale_name(Site& site, bool is_gone = false) {
 
 void wait_for_objections(Site& site) {
   EVENTUALLY(site.status(3) == 200 ||
-             has(site.readiness(3), "cannot connect to this one at broker-3:9092: 1, 2"));
+             has(site.readiness(3), "cannot connect to this broker at broker-3:9092: 1, 2"));
   EXPECT(site.status(3) == 503);
 }
 
@@ -49,7 +49,7 @@ void end_of_patience(Site& site) {
   site.settings["broker.reachability.timeout.ms"] = "2000";
   restart_with_stale_name(site);
   site.wait_until_ready({3});
-  EXPECT(has(site.log(3), "starts anyway, because broker.reachability.timeout.ms has passed"));
+  EXPECT(has(site.log(3), "starts anyway, because broker.reachability.timeout.ms has expired"));
 }
 
 void replica_behind(Site& site) {

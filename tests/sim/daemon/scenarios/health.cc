@@ -40,7 +40,7 @@ void dead_controller_of_its_own(Site& site) {
   EVENTUALLY(site.status(4, "/servingz") == 503);
   WITHIN(20 * kSecond, site.status(leader) == 503);
   // Nobody has fenced the broker, so it keeps its readers.
-  EXPECT(site.status(4) == 200 && has(site.readiness(4), "no controller answers"));
+  EXPECT(site.status(4) == 200 && has(site.readiness(4), "no controller responds"));
 }
 
 void disks_swapped_one_after_another(Site& site) {
@@ -128,7 +128,7 @@ void brokers_hang_where_the_command_begins(Site& site) {
   site.tool("topic create orders -r 6 -c min.insync.replicas=3");
   site.pause({4, 5, 6});
   const Outcome done = site.via({4, 1}).attempt("broker can-stop 1 --timeout 1h");
-  EXPECT(done.output.starts_with("no") && has(done.errors, "refuse writes"));
+  EXPECT(done.output.starts_with("no") && has(done.errors, "reject writes"));
 }
 
 // Only brokers 1 and 3 have all records, and node 1 comes back empty under a new id.

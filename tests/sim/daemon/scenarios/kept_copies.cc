@@ -54,7 +54,7 @@ void region_frees_its_disks(Site& site) {
       says(platform.eu.attempt("topic alter-config orders --set retention.ms=1h --dry-run"), 0, {"mirrors"}));
   platform.outlive_the_region();
   platform.eu.tool("topic alter-config orders --set retention.bytes=1");
-  EVENTUALLY(has(platform.centre.tool("link describe eu"), "does not take the lower limit of 3600000"));
+  EVENTUALLY(has(platform.centre.tool("link describe eu"), "does not adopt the lower limit of 3600000"));
   THROUGHOUT(5 * kSecond, platform.centre.partition("eu.orders").start == 0);
   EXPECT(platform.setting("retention.bytes") == "-1");
   EXPECT(says(platform.eu.attempt("topic trim-prefix orders -o end --dry-run"), 0, {"mirrors"}));
@@ -87,7 +87,7 @@ void retention_of_an_operator_stays(Site& site) {
   platform.centre.tool("topic alter-config eu.orders --set retention.ms=700d");
   platform.outlive_the_region();
   platform.deploy("central");
-  EVENTUALLY(has(platform.centre.tool("link describe eu"), "as an operator has set it"));
+  EVENTUALLY(has(platform.centre.tool("link describe eu"), "because an operator has set it"));
   EXPECT(platform.setting("retention.ms") == "60480000000" &&
          platform.centre.partition("eu.orders").start == 0);
   EXPECT(says(platform.centre.attempt("topic alter-config eu.orders --set segment.ms=1d"), 0,
@@ -140,7 +140,7 @@ void deleted_mirror_waits_for_its_restore(Site& site) {
   EVENTUALLY(platform.run("status"));
   platform.wait_until_archived("eu");
   platform.eu.tool("topic delete bids");
-  EVENTUALLY(has(platform.run("status").output, "'tributary restore bids' brings back its records"));
+  EVENTUALLY(has(platform.run("status").output, "'tributary restore bids' restores its records"));
   EXPECT(has(platform.run("apply", "--dry-run").errors, "Run 'tributary restore bids' before"));
 }
 
@@ -245,7 +245,7 @@ void compacted_topic_is_left_out_of_the_archive(Site& site) {
   EVENTUALLY(eu.attempt("archive verify profiles --accept-gaps"));
   EXPECT(says(eu.attempt("archive verify"), 0, {"this is accepted"}));
   os::sleep(2 * kSecond);
-  EXPECT(says(eu.attempt("restore profiles --into again --wait"), 1, {"deleted keys may come back"}));
+  EXPECT(says(eu.attempt("restore profiles --into again --wait"), 1, {"deleted keys may reappear"}));
 }
 
 const Subject kSubject("kept-copies",

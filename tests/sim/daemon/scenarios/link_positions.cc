@@ -40,7 +40,7 @@ void source_elects_a_shorter_log(Site& site) {
   EVENTUALLY(site.via(3).partition("orders").leader == 2);
   site.via(3).produce("orders", Range{1000, 1100});
   site.start({kTarget});
-  expect_failure(site, "the source has other records");
+  expect_failure(site, "the source has different records");
 }
 
 // It leads the partition, and is the one that the link asks for metadata.
@@ -75,7 +75,7 @@ void source_is_rolled_back(Site& site) {
   site.start_alone(1);
   source.produce("orders", Range{1000, 1020});
   os::heal_network();
-  expect_failure(site, "it was truncated or created again");
+  expect_failure(site, "it was truncated or recreated");
 }
 
 // Without a third replica, the new leader keeps the high watermark of its checkpoint.

@@ -59,8 +59,8 @@ void two_disks_lost(Site& site) {
   const Files::Copy before = site.files(1).copy();
   EXPECT(has(rebuild(site, 1, "--dry-run").output, "nothing was changed"));
   EXPECT(site.files(1).copy() == before);
-  EXPECT(has(rebuild(site, 1).output, "is the only voter now"));
-  EXPECT(has(rebuild(site, 1).output, "is the only voter already"));
+  EXPECT(has(rebuild(site, 1).output, "is now the only voter"));
+  EXPECT(has(rebuild(site, 1).output, "is already the only voter"));
   site.start({1, 2, 3});
   EVENTUALLY(site.via(1).voters().size() == 3);
   elect_leaders(site);
@@ -137,7 +137,7 @@ void no_controller_has_kept_its_disk(Site& site) {
   site.list_controllers({1, 2, 3, 4});
   site.start({4, 1, 2, 3, 5, 6});
   elect_leaders(site);
-  for (const int node : {1, 2, 3}) EVENTUALLY(has(site.log(node), "has become one of the controllers"));
+  for (const int node : {1, 2, 3}) EVENTUALLY(has(site.log(node), "has joined the controller quorum"));
   site.stop({4});
   site.separate({1, 2, 3}, {4});
   site.start({4});

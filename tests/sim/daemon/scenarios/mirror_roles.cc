@@ -80,7 +80,7 @@ void failover_is_given_up(Site& site) {
   centre.tool("link failover eu");
   wait_until_writable(centre, "eu.orders", "own");
   site.via(kEu).produce("orders", Range{100, 110});
-  EVENTUALLY(says(centre.attempt("link failback eu"), 1, {"name it with --topic"}));
+  EVENTUALLY(says(centre.attempt("link failback eu"), 1, {"specify it with --topic"}));
   centre.tool("link failback eu --topic eu.orders");
   centre.expect_records("eu.orders", Range{0, 110});
 }

@@ -213,10 +213,10 @@ void empty_region_starts_anew(Site& site) {
   platform.start("eu");
   platform.at("eu").produce("bids", Range{1000, 1010});
   const Operator centre = platform.at("central");
-  EVENTUALLY(has(centre.json("link describe eu").at("reason").dump(), "the source is held"));
+  EVENTUALLY(has(centre.json("link describe eu").at("reason").dump(), "the source is awaiting recovery"));
   platform.deploy("eu");
   THROUGHOUT(10 * kSecond, centre.read("bids").size() == 100);
-  EXPECT(says(platform.at("eu").attempt("archive resume --dry-run"), 0, {"would go on"}));
+  EXPECT(says(platform.at("eu").attempt("archive resume --dry-run"), 0, {"would resume"}));
   platform.at("eu").tool("archive resume");
   centre.expect_records("bids", joined(Range{0, 100}, Range{1000, 1010}));
   status_says(platform.at("eu"), 0);

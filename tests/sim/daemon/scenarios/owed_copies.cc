@@ -160,7 +160,7 @@ std::string lose_contact_with_us(Site& site, const Owing& platform) {
   EVENTUALLY(!keys_with({".avro"}).empty());
   const std::string file = keys_with({".avro"}).front();
   THROUGHOUT(10 * kSecond, !is_marked(file));
-  status_says(platform.centre, 1, {"the hours of bids get no _SUCCESS", "link us"});
+  status_says(platform.centre, 1, {"the hourly files of bids get no _SUCCESS", "link us"});
   double problems = 0;
   for (const int node : Platform::nodes("central"))
     problems += site.metric(node, R"(tributary_archive_problems{kind="hourly_source"})");
@@ -186,7 +186,7 @@ void dead_region_is_waived(Site& site) {
   platform.begin();
   const std::string file = lose_contact_with_us(site, platform);
   EXPECT(says(platform.centre.attempt("link waive us --dry-run"), 0,
-              {"hours get _SUCCESS without its records"}));
+              {"get their _SUCCESS marker without its records"}));
   THROUGHOUT(3 * kSecond, !is_marked(file));
   platform.centre.tool("link waive us");
   EVENTUALLY(is_marked(file));
@@ -249,7 +249,7 @@ void waiver_does_not_cover_a_source_that_answers(Site& site) {
   platform.centre.tool("topic alter-config bids --set max.message.bytes=2000");
   platform.eu.produce("bids", {std::string(5000, 'x')});
   EVENTUALLY(platform.link_state().at("failed") == 1);
-  EXPECT(says(platform.centre.attempt("link waive eu"), 0, {"hours still wait"}));
+  EXPECT(says(platform.centre.attempt("link waive eu"), 0, {"hourly files still wait"}));
   THROUGHOUT(2 * kSecond, platform.link_state().at("is_waived") == false);
 }
 
@@ -261,7 +261,7 @@ void gathered_source_fails_back(Site& site) {
   EVENTUALLY(platform.centre.feed("own\n").attempt("produce eu.orders"));
   platform.eu.tool("link create central --source {} --topic eu.orders --into orders", site.address(4));
   EVENTUALLY(platform.eu.attempt("link failback central"));
-  EVENTUALLY(has(platform.centre.tool("link list"), "its source orders is in a failback"));
+  EVENTUALLY(has(platform.centre.tool("link list"), "its source orders is failing back"));
   EXPECT(platform.link_state().at("state") == "degraded");
   EVENTUALLY(platform.eu.attempt("link promote central --topic orders"));
   platform.arrive(1);
@@ -318,7 +318,7 @@ void reading_the_archive_hides_no_earlier_loss(Site& site) {
   platform.eu.tool("topic trim-prefix bids-late -o 4 --no-confirm");
   platform.set_link("resume");
   platform.arrive(6);
-  EXPECT(has(platform.centre.tool("link list"), "had deleted records when the link first saw it"));
+  EXPECT(has(platform.centre.tool("link list"), "had already deleted records when the link first saw it"));
   platform.link()["flows"][0]["archive"] = true;
   EXPECT(says(platform.run("apply"), 0));
   EXPECT(says(platform.run("verify"), 1, {"bids-late-0: missing offsets 0 to 3"}));
@@ -394,7 +394,7 @@ void failback_names_groups_that_stay_behind(Site& site) {
   platform.eu.produce("orders", Range{0, 10});
   platform.eu.tool("group seek billing --to end -t orders");
   platform.centre.expect_records("eu.orders", Range{0, 10});
-  EXPECT(says(platform.centre.attempt("link promote eu"), 0, {"copies no offsets of consumer groups"}));
+  EXPECT(says(platform.centre.attempt("link promote eu"), 0, {"copies no consumer group offsets"}));
   platform.eu.tool("link create central --source {} --topic eu.orders --into orders", site.address(4));
   EVENTUALLY(says(platform.eu.attempt("link failback central --dry-run"), 0, {"consumer group billing"}));
 }
@@ -420,7 +420,7 @@ void files_of_a_late_hour_are_lost(Site& site) {
   platform.render();
   platform.deploy("central");
   EXPECT(says(platform.centre.attempt("archive rewrite-hourly"), 1,
-              {"is not named as brokers would name it now"}));
+              {"does not follow the current naming scheme"}));
   EXPECT(hourly_rows().size() == 100);
 }
 

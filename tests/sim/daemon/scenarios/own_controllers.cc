@@ -90,7 +90,7 @@ void two_of_three_are_needed(Site& site) {
   site.form();
   site.kill({3});
   os::sleep(5 * kSecond);
-  says(site.attempt("quorum remove 2"), 1, {"too few of the other voters run"});
+  says(site.attempt("quorum remove 2"), 1, {"too few of the other voters are running"});
   site.kill({2});
   EVENTUALLY(has(site.attempt("quorum describe --timeout 5s").errors, "there is no active controller"));
   EXPECT(count_of(site.attempt("quorum describe --timeout 5s").output, " VOTER ") == 3);

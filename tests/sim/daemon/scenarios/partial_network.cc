@@ -69,7 +69,7 @@ void cut_from_controller(Site& site) {
   Traffic traffic(site, leader);
   site.cut(controller, leader);
   traffic.outlast_cut_and_end();
-  EXPECT(has(site.log(leader), "does not reach the active controller"));
+  EXPECT(has(site.log(leader), "cannot reach the active controller"));
   // New clients that know only this broker find the others, also for a topic that it has never heard of.
   site.via(controller).tool("topic create later -r 2");
   site.via(leader).produce("later", Range{0, 10});

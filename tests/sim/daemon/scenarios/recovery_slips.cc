@@ -29,7 +29,7 @@ void abandoned_command(Site& site) {
   overload("GET", ".log");
   says(platform.run("recover", "eu", 20 * kSecond), -SIGKILL);
   const Outcome health = eu.attempt("cluster health");
-  EXPECT(health.code == 1 && has(health.output + health.errors, "writes are refused"));
+  EXPECT(health.code == 1 && has(health.output + health.errors, "writes are rejected"));
   platform.deploy_unhealthy("eu");
   admit_all();
   eu.wait_until_healthy();
@@ -87,7 +87,7 @@ void damaged_topic_blocks_no_other(Site& site) {
   eu.produce("orders", Range{100, 110});
   const Objects whole = lose({stored_segments("orders").front()});
   put_back({{whole.begin()->first, whole.begin()->second.substr(0, 70)}});
-  says(platform.run("recover", "eu"), 1, {"orders", "Put the object back", "stays held"});
+  says(platform.run("recover", "eu"), 1, {"orders", "Put the object back", "is still awaiting recovery"});
   eu.produce("bids", Range{100, 110});
   eu.expect_records("bids", Range{0, 110});
   EXPECT(!eu.is_healthy());
@@ -101,7 +101,7 @@ void id_of_another_cluster(Site& site) {
   Platform platform(site);
   begin_with_records(platform);
   platform.start_empty("eu");
-  says(platform.run("recover", "eu --cluster=" + platform.id_of("central")), 2, {"is the id of central"});
+  says(platform.run("recover", "eu --cluster=" + platform.id_of("central")), 2, {"is the ID of central"});
   says(platform.run("recover", "eu"), 0);
   EXPECT(platform.values("eu", "bids") == sorted(Words(Range{0, 100})));
 }
@@ -169,7 +169,7 @@ void first_start_has_a_wrong_prefix(Site& site) {
     for (const char* topic : {"orders", "bids"}) platform.at("eu").produce(topic, Range{end, end + 10});
     end += 10;
     os::sleep(3 * kSecond);
-    if (name == "eu") EVENTUALLY(has(platform.run("status").errors, "another bucket or prefix"));
+    if (name == "eu") EVENTUALLY(has(platform.run("status").errors, "a different bucket or prefix"));
     says(platform.run("recover", name), 1, {"the bucket and the prefix"});
     platform.description["archive"]["s3"].erase("prefix");
     platform.render();
@@ -237,7 +237,7 @@ void mirrors_of_earlier_topics_are_no_loss(Site& site) {
   for (const char* name : {"eu", "central"}) platform.wait_until_archived(name);
   for (const char* name : {"eu", "central"}) {
     platform.start_empty(name);
-    says(platform.run("recover", name), 0, {"apart from the mirrors of deleted topics"});
+    says(platform.run("recover", name), 0, {"except for the mirrors of deleted topics"});
   }
   eu.tool("topic create orders2 -p 1");
   eu.produce("orders2", Range{0, 1});
@@ -295,7 +295,7 @@ void old_machines_return(Site& site) {
   platform.start_with(old_disks);
   EVENTUALLY(eu.attempt("topic describe orders"));
   for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{500, 510});
-  EVENTUALLY(has(platform.run("status").errors, "another one has replaced"));
+  EVENTUALLY(has(platform.run("status").errors, "has been replaced by another cluster"));
   const Words stored = keys_with({});
   admit_all();
   EVENTUALLY(has(eu.attempt("cluster health").output, "has replaced this one"));

@@ -56,7 +56,7 @@ void directories_moved_after_a_clean_stop(Site& site) {
   site.kill({4, 5, 6});
   site.start({4, 5});
   site.expect_records("orders", Range{0, 100});
-  EXPECT(site.count_logs_with("may lack") == 0);
+  EXPECT(site.count_logs_with("may be missing") == 0);
 }
 
 const Subject kSubject("restored-brokers", {SCENARIO(backups_of_running_brokers),

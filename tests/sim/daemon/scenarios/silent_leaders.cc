@@ -30,7 +30,7 @@ Line connect(Site& site) {
 }
 
 void lose_broker(Site& site, bool silently, bool is_announced) {
-  constexpr const char* kNotice = "broker 1 is silent: producers";
+  constexpr const char* kNotice = "broker 1 is unresponsive: producers";
   for (const int node : silently ? Ids{2, 3} : Ids{}) site.cut(1, node);
   site.kill({1});
   EVENTUALLY(std::ranges::none_of(site.partitions("orders"),

@@ -84,8 +84,8 @@ void replicas_without_the_role_broker(Site& site) {
   site.stop({3});
   site[3].roles = "controller";
   site.start({3});
-  EVENTUALLY(has(site.log(3), "cannot serve them without the role broker"));
-  EVENTUALLY(has(site.attempt("cluster health --timeout 5s").output, "without the role broker"));
+  EVENTUALLY(has(site.log(3), "cannot serve them without the broker role"));
+  EVENTUALLY(has(site.attempt("cluster health --timeout 5s").output, "without the broker role"));
   site.stop({3});
   site[3].roles = "broker,controller";
   site.form({3});
@@ -101,7 +101,7 @@ void only_vote_without_the_role_controller(Site& site) {
   site.stop({1});
   site[1].roles = "broker";
   site.start({1});
-  EVENTUALLY(has(site.log(1), "cannot vote without the role controller"));
+  EVENTUALLY(has(site.log(1), "cannot vote without the controller role"));
 }
 
 const Subject kSubject("start-checks",

@@ -78,7 +78,7 @@ Files::Copy lose_what_only_1_and_3_have(Site& site, bool lets_the_log_grow) {
 void expect_to_wait_for_node_3(Site& site, const char* cause) {
   site.start({1, 2});
   EVENTUALLY(has(site.log(1), cause));
-  EVENTUALLY(has(site.readiness(2), "voter 3 does not answer"));
+  EVENTUALLY(has(site.readiness(2), "voter 3 is unresponsive"));
   site.start({3});
   site.wait_until_healthy();
   site.expect_records("orders", Range{0, 200});
@@ -164,7 +164,7 @@ void empty_node_with_the_id_of_a_voter(Site& site) {
     const std::string before = seat();
     site[rival].settings["node.id"] = std::to_string(original);
     site.start({rival});
-    EVENTUALLY(has(site.log(rival), "another node with the node.id"));
+    EVENTUALLY(has(site.log(rival), "another node with node.id"));
     site.stop({original});
     THROUGHOUT(6 * kSecond, seat() == before);
     site.kill({rival});
@@ -221,7 +221,7 @@ void voter_without_the_role(Site& site) {
   site.stop({3});
   site.make_brokers({3});
   site.start({3});
-  EVENTUALLY(has(site.readiness(3), "cannot vote without the role"));
+  EVENTUALLY(has(site.readiness(3), "cannot vote without the controller role"));
   EXPECT(!site.is_healthy());
   EXPECT(has(site.attempt("quorum describe").errors, "node 3 cannot vote"));
   site.tool("quorum remove 3");

@@ -30,16 +30,16 @@ export async function setUp(stage) {
 }
 
 const stateOf = async (cluster, name) => (await cluster.json("link", "list")).find((one) => one.name === name)?.state;
-const streamOf = (page, name) => region(page, "Sources").getByRole("link", { name: new RegExp(`^${name} `) });
+const streamOf = (page, name) => region(page, "Source clusters").getByRole("link", { name: new RegExp(`^${name} `) });
 
 export const tests = {
   async "draws a link, and shows its flows after a click"({ cluster, source, open }) {
     const page = await open(cluster.url("map"));
-    await shows(region(page, "Sources"), "centre");
+    await shows(region(page, "Source clusters"), "centre");
     await shows(streamOf(page, "eu"), "Running");
     await streamOf(page, "eu").click();
     await becomes(() => column(table(page, "Flows"), "Flow"), ["all", "german"]);
-    await shows(row(table(page, "Flows"), "german"), "Gather", FILTER);
+    await shows(row(table(page, "Flows"), "german"), "Aggregation", FILTER);
     const positions = () => column(table(page, "Partitions of the link"), "Position");
     await becomes(positions, ["100", "100"]);
     await source.produce("orders", ["{}"]);
@@ -51,16 +51,16 @@ export const tests = {
 
   async "shows the last audit"({ cluster, open }) {
     const page = await open(cluster.url("map"));
-    await becomes(() => column(table(page, "Links"), "Verified"), ["Never"]);
+    await becomes(() => column(table(page, "Links"), "Last verified"), ["Never"]);
     const audit = { time_ms: 1_800_000_000_000, from_ms: null, to_ms: null, deep: true, doubled: 0, unchecked: 0 };
     for (const [missing, verdict] of [
-      [0, "clean"],
+      [0, "passed"],
       [12, "12 missing"],
     ]) {
       const setting = `tributary.audit.eu=${JSON.stringify({ ...audit, missing })}`;
       await cluster.tool("config", "set", "--broker-defaults", setting);
       await page.reload();
-      await becomes(() => column(table(page, "Links"), "Verified"), [`2027-01-15 08:00:00: ${verdict}`]);
+      await becomes(() => column(table(page, "Links"), "Last verified"), [`2027-01-15 08:00:00: ${verdict}`]);
     }
     await streamOf(page, "eu").click();
     await shows(page.getByRole("main"), "Verified at 2027-01-15 08:00:00 with --deep", "12 missing");
@@ -76,6 +76,7 @@ export const tests = {
       await press(page, verb);
       await checkChange(page, cluster, {
         verb,
+        leads: `${verb} link eu.`,
         look: () => stateOf(cluster, "eu"),
         after,
         then: () => shows(streamOf(page, "eu"), after),
@@ -96,6 +97,7 @@ export const tests = {
     await fill(page, { "Type spare to confirm": "spare" });
     await checkChange(page, cluster, {
       verb: "Delete link",
+      leads: "Delete link spare and keep the records that it has copied.",
       look: () => stateOf(cluster, "spare"),
       after: undefined,
       then: () => becomes(() => column(table(page, "Links"), "Name"), ["eu"]),
@@ -132,7 +134,7 @@ export const tests = {
       await fill(page, { "Type old to confirm": "old" });
       await checkChange(page, cluster, {
         verb,
-        says: [`part-${round}`],
+        leads: `Make 1 mirror of link old (part-${round}) writable`,
         look,
         after: ["promoted"],
         then: () => shows(table(page, "Partitions of the link"), "Promoted"),
@@ -205,7 +207,7 @@ export const tests = {
     source.kill(1);
     await cluster.tool("link", "promote", "far");
     const page = await open(cluster.url("map?link=far"));
-    await shows(row(page, "waiting-0"), "The promotion waits");
+    await shows(row(page, "waiting-0"), "The promotion is waiting");
     await press(page, "Cancel promotion");
     await apply(page, "Keep mirroring");
     await becomes(async () => (await cluster.json("link", "describe", "far")).partitions[0].is_promoting, false);
@@ -219,7 +221,7 @@ export const tests = {
     await cluster.tool("link", "pause", "near", "--topic", "held");
     const page = await open(cluster.url("map?link=near"));
     await press(page, "Resume");
-    await shows(dialog(page), "would go on, too: held");
+    await shows(dialog(page), "would be resumed too: held");
   },
 
   async "does not call a mirror in sync while it is not copied"({ stage, cluster, open }) {
@@ -230,7 +232,7 @@ export const tests = {
     const page = await open(cluster.url("topics?q=cut"));
     await shows(row(page, "cut"), "In sync");
     await cluster.tool("link", "pause", "cut");
-    await shows(row(page, "cut"), "Behind its source");
+    await shows(row(page, "cut"), "Lagging behind source");
   },
 
   async "says that a deleted link is gone after its failover"({ stage, cluster, open, allowStatus }) {
@@ -243,6 +245,6 @@ export const tests = {
     const page = await open(cluster.url("map?link=left"));
     await shows(region(page, "Link left"), "Deleted");
     await cluster.tool("link", "failover", "left");
-    await shows(region(page, "Link left"), "The link is gone");
+    await shows(region(page, "Link left"), "This link no longer exists");
   },
 };

@@ -212,7 +212,7 @@ TEST_F(JoinPlanTest, OtherNodeWithTheSameId_IsReported) {
     now_ms_ += kAliveMs;
     const JoinPlan::Step step = decide(plan);
     EXPECT_EQ(step.changes, Changes{});
-    EXPECT_EQ(step.note, "another node with the node.id 2 is one of the controllers");
+    EXPECT_EQ(step.note, "another node with node.id 2 is already a voter");
   }
 }
 

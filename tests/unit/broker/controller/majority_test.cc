@@ -28,14 +28,14 @@ class MajorityTest : public testing::Test {
 TEST_F(MajorityTest, SilentVoter_MayReturn) {
   const MajorityVerdict verdict = judge({running(1), wiped(2, NodeId{2})});
   EXPECT_FALSE(verdict.is_lost);
-  EXPECT_THAT(verdict.text, testing::HasSubstr("voter 3 does not answer at node-3:9093"));
+  EXPECT_THAT(verdict.text, testing::HasSubstr("voter 3 is unresponsive at node-3:9093"));
 }
 
 TEST_F(MajorityTest, TwoCopies_OnlyNeedTheThirdVoter) {
   std::vector<PeerAnswer> answers{running(1), running(2)};
   for (PeerAnswer& answer : answers) answer.has_short_log = true;
   EXPECT_FALSE(judge(answers).is_lost);
-  EXPECT_THAT(judge(answers).text, testing::HasSubstr("Start the voters that do not answer"));
+  EXPECT_THAT(judge(answers).text, testing::HasSubstr("Start the unresponsive voters"));
 }
 
 TEST_F(MajorityTest, TwoEmptyDisks_WithOrWithoutIds_LoseIt) {

@@ -529,7 +529,7 @@ TEST_P(LinksTest, PromotionWithoutSource_SaysThatItWaits) {
   move_mirror("mirror", "promoting");
   const auto waits = [&] {
     const auto told = state_in(value_in(here_, "tributary.links", "1"), "events");
-    return told.second.starts_with("the promotion waits: ");
+    return told.second.starts_with("the promotion is waiting: ");
   };
   EXPECT_TRUE(eventually(waits));
   here_.restart();
@@ -549,7 +549,7 @@ TEST_P(LinksTest, MirrorThatIsNotCopied_IsToldWithItsReason) {
   EXPECT_TRUE(eventually([&] { return told("events").first == "mirroring"; }));
   ASSERT_TRUE(source_client_.call<wire::DeleteTopicsResponse>(delete_request("events"), 6));
   ASSERT_TRUE(eventually([&] { return told("events").first == "stopped"; }));
-  EXPECT_THAT(told("events").second, testing::HasSubstr("the source has no topic events any more"));
+  EXPECT_THAT(told("events").second, testing::HasSubstr("the source no longer has topic events"));
   EXPECT_EQ(told("").first, "degraded");
   configure(std::nullopt);
   EXPECT_TRUE(eventually([&] { return told("").first == "deleted"; }));

@@ -88,9 +88,9 @@ TEST_P(RegistryTest, Demand_ChecksEachRecordAndSaysWhy) {
               std::pair(ErrorCode::kInvalidRecord, size_t{1}));
     EXPECT_THAT(
         refused.message,
-        testing::HasSubstr("names the schema 2, but the topic demands a schema of the subject t-value"));
+        testing::HasSubstr("refers to the schema 2, but the topic requires a schema of the subject t-value"));
   }
-  EXPECT_THAT(produce(client, topic).message, testing::HasSubstr("has no schema id"));
+  EXPECT_THAT(produce(client, topic).message, testing::HasSubstr("has no schema ID"));
 }
 
 TEST_P(RegistryTest, Rules_OfTheSubjectOrItsTopicDecide) {

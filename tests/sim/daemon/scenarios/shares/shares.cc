@@ -59,7 +59,7 @@ std::string woken_by(Worker& worker, const std::function<void()>& event, const S
 bool letters_are_blocked(const Site& site, std::string_view why = "") {
   const Outcome health = site.attempt("cluster health");
   const std::string text = health.output + health.errors;
-  return has(text, "cannot write its dead letters of jobs-0") && has(text, why);
+  return has(text, "cannot write its dead-letter records for jobs-0") && has(text, why);
 }
 
 // ---- where a group begins
@@ -229,7 +229,7 @@ void dead_letter_topic_is_missing(Site& site) {
   says(site.attempt("config set --group workers errors.deadletterqueue.topic.name=dlq/jobs"), 1,
        {"INVALID_CONFIG"});
   Worker worker(site);
-  EXPECT(has(site.tool("group describe workers"), "cannot write dead letters"));
+  EXPECT(has(site.tool("group describe workers"), "cannot write dead-letter records"));
   EXPECT(worker.take() == "0-9" && worker.reject(0, 2) && worker.accept(3, 9));
   EVENTUALLY(letters_are_blocked(site, "topic dlq.jobs does not exist"));
   EXPECT(has(site.cluster.http(site[1], "/metrics").output, R"(kind="dead_letters_blocked")") &&
@@ -276,7 +276,7 @@ void dead_letter_is_too_large(Site& site) {
   letters.insert(letters.begin(), {"0", "", repetitive});
   site.expect_records("dlq.jobs", letters);
   says(site.attempt("replay dlq.jobs --into again --wait"), 1,
-       {"1 dead letter without key and value", "partition 0, offset 1"});
+       {"1 dead-letter record without a key or value", "partition 0, offset 1"});
 }
 
 // The jobs have no keys, so their letters get some. A replay takes them away again.
@@ -288,12 +288,12 @@ void dead_letter_topic_is_compacted(Site& site) {
   EXPECT(worker.take() == "0-9" && worker.reject(0, 9));
   EVENTUALLY(worker.start() == 10);
   site.expect_records("dlq.jobs", Range{0, 10});
-  const std::string warning = "only the last dead letter of each key";
+  const std::string warning = "only the last dead-letter record for each key";
   says(site.attempt("replay dlq.jobs --into again --keep-timestamps --wait"), 0, {warning});
   site.expect_records("again", Range{0, 10});
   EXPECT(has(site.tool("consume again -n 1 --output json"), R"("key":null)"));
   says(site.attempt("config set --group others {}", kLetters), 0, {warning});
-  EXPECT(has(site.tool("cluster health"), "dlq.jobs takes dead letters but is compacted"));
+  EXPECT(has(site.tool("cluster health"), "dead-letter topic dlq.jobs is compacted"));
   site.tool("topic alter-config dlq.jobs --set cleanup.policy=delete");
   EVENTUALLY(!has(site.cluster.http(site[1], "/metrics").output, R"(kind="dead_letters_compacted")"));
 }
