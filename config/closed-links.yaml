@@ -1,5 +1,5 @@
-# The login of the centre at regions that are closed. Give it after closed.yaml, and set LINK_CREDENTIALS=regions, so that the links
-# of the centre's file use it. It is sent only to the hosts in REGION_HOSTS.
+# The credentials with which the central cluster authenticates to secured regional clusters. Pass this file after closed.yaml, and set
+# LINK_CREDENTIALS=regions so that the central cluster's links use them. They are sent only to the hosts in REGION_HOSTS.
 tributary.credentials.regions:
   hosts: ${REGION_HOSTS}
   security.protocol: SASL_SSL

@@ -1,4 +1,4 @@
-# Closes a new cluster: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it after a file of
+# Secures a new cluster: TLS and SCRAM on all listeners, ACLs, and HTTPS on the admin port. Pass this file after one from
 # config/regions: tributaryd --config eu-west.yaml --config closed.yaml. docs/deploy/deployment.md explains the variables.
 listener.security.protocol.map: CLIENTS:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SASL_SSL
 ssl.keystore.location: ${TLS_KEYSTORE}
@@ -8,7 +8,7 @@ admin:
   users: {view: '${ADMIN_VIEWERS:-}', operate: '${ADMIN_OPERATORS:-}'}
   ssl.keystore.location: ${TLS_KEYSTORE}
 
-# The nodes log in as `node`. As `admin` you create the other users and their rules.
+# The nodes authenticate as `node`. Use `admin` to create the other users and their ACLs.
 sasl:
   enabled.mechanisms: SCRAM-SHA-512
   mechanism.inter.broker.protocol: SCRAM-SHA-512

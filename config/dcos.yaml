@@ -1,4 +1,4 @@
-# A broker of the DC/OS package in docker/universe. The image has this file, and the package's options add the rest with --set.
+# A broker of the DC/OS package in docker/universe. The image contains this file; the package's options add the rest with --set.
 process.roles: broker,controller
 controller.listener.names: CONTROLLER
 listeners:

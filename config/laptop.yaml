@@ -8,7 +8,7 @@ auto.create.topics.enable: true
 num.partitions: 1
 default.replication.factor: 1
 
-# One node can keep only one replica.
+# A single node can hold only one replica of each partition.
 offsets.topic.replication.factor: 1
 transaction.state.log.replication.factor: 1
 transaction.state.log.min.isr: 1

@@ -1,10 +1,10 @@
 # One node that serves clients on other machines: in a container, under Marathon or as a systemd service. It needs no other service.
 node.id: 1
 listeners: PLAINTEXT://:${PORT_CLIENTS:-9092}
-# Clients connect to the address that the broker tells them. It must be valid on their machines: set HOST to a name or address of this
-# one that they can use. Without HOST it is this machine's host name. Marathon sets HOST itself.
+# Clients connect to the address that the broker advertises. Set HOST to a name or address of this machine that the clients can
+# reach. The default is this machine's host name. Marathon sets HOST automatically.
 advertised.listeners: PLAINTEXT://${HOST:-}:${PORT_CLIENTS:-9092}
-# Only the probes need no login. The variables have NAME:PASSWORD for each user, and the file with key and certificate for HTTPS.
+# Only the health probes work without authentication. The variables hold NAME:PASSWORD for each user, and the HTTPS key store's path.
 admin:
   listen: 0.0.0.0:${PORT_ADMIN:-9644}
   anonymous.role: none
@@ -12,7 +12,7 @@ admin:
   ssl.keystore.location: ${ADMIN_KEYSTORE:-}
 log.dirs: ${MESOS_SANDBOX:-/var/lib/tributary}/data/logs
 
-# One node can keep only one replica.
+# A single node can hold only one replica of each partition.
 offsets.topic.replication.factor: 1
 transaction.state.log.replication.factor: 1
 transaction.state.log.min.isr: 1

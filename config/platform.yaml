@@ -1,5 +1,5 @@
-# Seven regions and a centre. `tributary platform render config/platform.yaml --dir .` writes the files of the brokers, Marathon,
-# Helm, Salt and Prometheus from it. docs/deploy/platform.md explains each field. Replace the names that end in .example.
+# Seven regions and a central cluster. `tributary platform render config/platform.yaml --dir .` generates the files for the brokers,
+# Marathon, Helm, Salt and Prometheus. docs/deploy/platform.md explains each field. Replace the names that end in .example.
 name: stream
 image: registry.example/tributary
 version: 0.2.1
@@ -47,12 +47,12 @@ clusters:
     region: aws/us-east-2
     zones: [us-east-2a, us-east-2b, us-east-2c]
 
-# What clusters have in common. A cluster can override each field.
+# Defaults for each kind of cluster. A cluster can override any field.
 kinds:
   edge:
     size: {brokers: 3, cpus: 4, memory: 8GiB, disk: 500GiB}
     hosts: broker-{n}.{cluster}.example
-    # The centre copies within seconds. It may be cut off for three days before it misses records.
+    # The central cluster copies records within seconds. It can be disconnected for three days before it misses any.
     settings: {log.retention.ms: 3d}
     topics:
       bids: {partitions: 6}
@@ -67,7 +67,7 @@ kinds:
     size: {brokers: 3, cpus: 4, memory: 8GiB, disk: 500GiB}
     hosts: broker-{n}.{cluster}.example
     settings: {log.retention.ms: 30d}
-    # Parquet files of each hour, for Spark and Hive.
+    # Hourly Parquet files, for Spark and Hive.
     archive:
       hourly: {topics: '${ARCHIVE_BUCKET:+bids|.*[.](orders|payments)}', format: parquet, layout: hive}
     topics:
@@ -82,13 +82,13 @@ links:
     to: central
     groups: billing-.*
     flows:
-      # The bids that won, from all regions into one topic, each exactly once.
+      # Aggregates the winning bids of all regions into one topic, each exactly once.
       - {name: wins, topics: bids, mode: gather, into: bids, filter: 'json("/event") == "win"'}
       # Exact copies with the same offsets, such as eu-west.orders.
       - {name: whole, topics: [orders, payments], mode: mirror, into: '{link}.{topic}'}
 
-# A copy of every topic, written with the keys of the machine's role. As it stands here, the archive is on only if the brokers have the
-# variable ARCHIVE_BUCKET. Write your bucket and `topics: .*` to turn it on everywhere.
+# The archive is a copy of every topic in an object store, written with the credentials of the machine's role. As written, it is enabled
+# only on brokers that have the variable ARCHIVE_BUCKET. To enable it everywhere, write your bucket here and set `topics: .*`.
 archive:
   s3: {bucket: '${ARCHIVE_BUCKET:-}', prefix: kafka/, credentials: role}
   topics: '${ARCHIVE_BUCKET:+.*}'

@@ -1,4 +1,4 @@
-# The centre of the demonstration (make demo): it fetches the regions' topics by itself. Three brokers read this file; NODE is 1, 2 or 3.
+# The central cluster of the demo (make demo), which copies the regions' topics. Three brokers read this file; NODE is 1, 2 or 3.
 process.roles: broker,controller
 controller.listener.names: CONTROLLER
 controller.quorum.bootstrap.servers: [127.0.0.1:10193, 127.0.0.1:10293, 127.0.0.1:10393]
@@ -8,16 +8,16 @@ listeners:
 admin.listen: 127.0.0.1:10${NODE}94
 log.dirs: ./build/demo/centre-${NODE}
 
-# Each broker has a copy of every topic, and one of them may fail.
+# Each broker has a replica of every topic, so the cluster tolerates the failure of one broker.
 broker.rack: rack-${NODE}
 default.replication.factor: 3
 min.insync.replicas: 2
 num.partitions: 4
 
-# Each region's link has three flows of the same topic:
+# Each region's link has three flows from the same topic:
 #   copy   byte for byte, at the same offsets, one topic for each region: jfk.flights, lga.flights
 #   all    all regions in one topic, each record once
-#   late   the same, but only what left 100 minutes late or more
+#   late   the same, but only flights that departed at least 100 minutes late
 links:
   jfk:
     bootstrap: [127.0.0.1:11192, 127.0.0.1:11292, 127.0.0.1:11392]

@@ -1,5 +1,5 @@
-# A region of the demonstration (make demo): three brokers near the airport LGA. All three read this file; NODE is 1, 2 or 3.
-# They form a cluster by themselves, like those of config/cluster.yaml.
+# A region of the demo (make demo): three brokers near LGA airport. All three read this file; NODE is 1, 2 or 3.
+# They form their own cluster, like the brokers of config/cluster.yaml.
 process.roles: broker,controller
 controller.listener.names: CONTROLLER
 controller.quorum.bootstrap.servers: [127.0.0.1:12193, 127.0.0.1:12293, 127.0.0.1:12393]
@@ -9,7 +9,7 @@ listeners:
 admin.listen: 127.0.0.1:12${NODE}94
 log.dirs: ./build/demo/lga-${NODE}
 
-# Each broker has a copy of every topic, and one of them may fail.
+# Each broker has a replica of every topic, so the cluster tolerates the failure of one broker.
 broker.rack: rack-${NODE}
 default.replication.factor: 3
 min.insync.replicas: 2

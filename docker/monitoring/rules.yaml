@@ -1,9 +1,9 @@
-# Rules for Prometheus. Thresholds to begin with: a lag that is normal for a long line or a nightly load is not for others.
+# Alerting rules for Prometheus. The thresholds are starting points: normal lag depends on the distance and on the workload.
 #
-# tributary_node_info tells which nodes are one cluster, so Prometheus has to watch all of them. Names of nodes and clusters may repeat
-# in other namespaces of Kubernetes; elsewhere that label is empty. topk keeps a join from failing if two targets have the same names.
+# tributary_node_info shows which nodes form a cluster, so Prometheus must scrape all of them. Node and cluster names may repeat
+# across Kubernetes namespaces; elsewhere that label is empty. topk keeps a join from failing if two targets have the same names.
 groups:
-  # All series of a node end when it does not answer. So these rules remember the nodes of the last day.
+  # A node's series disappear when it cannot be scraped, so these rules consider all nodes seen in the last day.
   - name: tributary-nodes
     rules:
       - alert: NodeDown
@@ -11,10 +11,10 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.instance }} does not answer Prometheus"
+          summary: "Prometheus cannot scrape node {{ $labels.instance }}"
           description: >-
-            Start it, and stop no other node. If it runs, Prometheus' page of targets says why it cannot read the admin port;
-            until then no other alert of this node can fire
+            Start the node, and do not stop any other node. If it is running, the Targets page of Prometheus shows why the admin
+            port cannot be scraped. Until then, no other alert for this node can fire
       - alert: ClusterDown
         expr: >-
           count by (namespace, region, cluster)
@@ -23,17 +23,17 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node of cluster {{ $labels.region }} {{ $labels.cluster }} answers Prometheus"
+          summary: "Prometheus cannot scrape any node of cluster {{ $labels.region }} {{ $labels.cluster }}"
           description: >-
-            Start the nodes, or repair the way from Prometheus to them. If the cluster was removed on purpose, silence this alert
-            for a day
+            Start the nodes, or fix the network between Prometheus and the nodes. If the cluster was removed on purpose, silence
+            this alert for a day
       - alert: NoClusterSeen
         expr: absent(tributary_node_info)
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Prometheus gets metrics of no cluster of Tributary"
-          description: "No other alert can fire. Start the nodes, or look at Prometheus' page of targets"
+          summary: "Prometheus has no metrics from any Tributary cluster"
+          description: "No other alert can fire. Start the nodes, or check the Targets page of Prometheus"
       - alert: BrokersNotWatched
         expr: >-
           max by (namespace, region, cluster) (kafka_controller_kafkacontroller_activebrokercount
@@ -43,15 +43,18 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} brokers of cluster {{ $labels.region }} {{ $labels.cluster }} run, but Prometheus has no metrics of them"
-          description: "Their alerts cannot fire. Add them to its targets; tributary broker list shows all brokers"
+          summary: >-
+            {{ $value }} brokers of cluster {{ $labels.region }} {{ $labels.cluster }} are running, but Prometheus does not scrape
+            them
+          description: >-
+            Alerts for these brokers cannot fire. Add them to the targets of Prometheus; tributary broker list shows all brokers
       - alert: NodeNotServing
         expr: kafka_server_kafkaserver_brokerstate != 3
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.instance }} has been starting or stopping for 15 minutes"
-          description: "Its log and /readyz say what it waits for"
+          description: "The node's log and /readyz show what it is waiting for"
 
   - name: tributary-links
     rules:
@@ -60,7 +63,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Link {{ $labels.link }} does not copy all its topics to {{ $labels.instance }}"
+          summary: "Link {{ $labels.link }} is not copying all of its topics to {{ $labels.instance }}"
           description: "tributary link describe {{ $labels.link }} shows the reason"
       - alert: LinkPartitionFailed
         expr: tributary_link_failed_partitions > 0
@@ -74,7 +77,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Link {{ $labels.link }} cannot copy {{ $value }} partitions of {{ $labels.topic }}, and keeps trying"
+          summary: "Link {{ $labels.link }} cannot copy {{ $value }} partitions of {{ $labels.topic }} and is retrying"
           description: "tributary link describe {{ $labels.link }} shows the reason"
       - alert: LinkBehind
         expr: tributary_link_lag_seconds > 60
@@ -90,10 +93,11 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Link {{ $labels.link }} does not know how far {{ $value }} partitions of {{ $labels.topic }} are behind"
+          summary: "Link {{ $labels.link }} cannot measure the lag of {{ $value }} partitions of {{ $labels.topic }}"
           description: >-
-            They are paused or stopped, or their source does not answer. tributary link describe {{ $labels.link }} shows the reason
-      # increase() alone overlooks the first value of a series, and what was counted while a node did not answer.
+            The partitions are paused or stopped, or the source cluster is unresponsive. tributary link describe {{ $labels.link }}
+            shows the reason
+      # increase() alone misses the first value of a series, and increments while a node could not be scraped.
       - alert: LinkLostRecords
         expr: >-
           increase(tributary_link_lost_offsets_total[10m]) > 0
@@ -101,10 +105,10 @@ groups:
           unless tributary_link_lost_offsets_total == last_over_time(tributary_link_lost_offsets_total[1h] offset 10m))
         labels: {severity: critical}
         annotations:
-          summary: "The source of {{ $labels.topic }} deleted {{ $value }} offsets before link {{ $labels.link }} had them"
+          summary: "The source of {{ $labels.topic }} deleted {{ $value }} offsets before link {{ $labels.link }} copied them"
           description: >-
-            These records are missing here. Raise retention.ms of the source's topic, so that it keeps records longer than a
-            link can be interrupted
+            These records are missing in this cluster. Raise retention.ms of the source topic, so that it exceeds the longest
+            expected outage of the link
       - alert: LinkTopicRefused
         expr: tributary_link_refused_topics > 0
         for: 5m
@@ -122,15 +126,15 @@ groups:
         annotations:
           summary: "{{ $value }} partitions led by {{ $labels.instance }} have replicas that are out of sync"
           description: >-
-            Clients notice nothing yet. Start the brokers that tributary broker list shows as OFFLINE; if all run, a disk or
-            the network is too slow
+            Clients are not affected yet. Start the brokers that tributary broker list shows as OFFLINE. If all brokers are running,
+            a disk or the network is too slow
       - alert: UnderMinIsrPartitions
         expr: kafka_server_replicamanager_underminisrpartitioncount > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions led by {{ $labels.instance }} refuse acks=all"
-          description: "Too few brokers have their records. Start the brokers that tributary broker list shows as OFFLINE"
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} reject writes with acks=all"
+          description: "The ISR is smaller than min.insync.replicas. Start the brokers that tributary broker list shows as OFFLINE"
       - alert: OfflinePartitions
         expr: kafka_controller_kafkacontroller_offlinepartitionscount > 0
         for: 1m
@@ -144,7 +148,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A disk of {{ $labels.instance }} has failed"
-          description: "The broker's log says which. Repair or replace it, and restart the broker"
+          description: "The broker's log shows which log directory is offline. Repair or replace the disk, and restart the broker"
       - alert: CorruptRecords
         expr: >-
           increase(tributary_log_corrupt_batches_total[10m]) > 0
@@ -152,15 +156,16 @@ groups:
           unless tributary_log_corrupt_batches_total == last_over_time(tributary_log_corrupt_batches_total[1h] offset 10m))
         labels: {severity: warning}
         annotations:
-          summary: "A disk of {{ $labels.instance }} has returned other bytes than were written"
-          description: "The broker's log names the segment, and it copies the records again if another replica has them. Check the disk"
+          summary: "A disk of {{ $labels.instance }} has returned corrupt data"
+          description: >-
+            The broker's log shows the segment. The broker copies the records again if another replica has them. Check the disk
       - alert: UncleanablePartitions
         expr: kafka_log_logcleanermanager_uncleanable_partitions_count > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot compact {{ $value }} partitions, so they keep growing"
-          description: "The broker's log names them and the cause"
+          description: "The broker's log shows the partitions and the cause"
 
   - name: tributary-archive
     rules:
@@ -170,38 +175,43 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot write to the archive"
-          description: "Brokers keep trying. tributary archive status shows the reason"
+          description: "The broker keeps retrying. tributary archive status shows the reason"
       - alert: ArchiveProblem
         expr: tributary_archive_problems{kind!~"store|upload|settings|hourly_source"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The archive has {{ $value }} problems of the kind {{ $labels.kind }} on {{ $labels.instance }}"
-          description: "tributary archive status names the object and the cause"
+          description: "tributary archive status shows the object and the cause"
       - alert: ArchiveBehind
         expr: tributary_archive_lag_seconds > 3600
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Records of {{ $labels.topic }} have waited {{ $value }} s for the archive"
+          summary: "Records of {{ $labels.topic }} have been waiting {{ $value }} s to be archived"
           description: >-
-            If the cluster were lost now, they would be lost with it; and disks fill up with records that only the archive
-            should have. tributary archive status shows the reason
+            If the cluster were lost now, these records could not be restored. Disks also fill up with records that should only be
+            in the archive. tributary archive status shows the reason
       - alert: HourlyFilesBehind
         expr: tributary_archive_hourly_lag_seconds > 3 * 3600
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Hourly files of {{ $labels.topic }} lack records that are {{ $value }} s old"
-          description: "Their hours have no _SUCCESS yet, so jobs wait. tributary archive status says what fails"
+          summary: "The hourly files of {{ $labels.topic }} are {{ $value }} s behind"
+          description: >-
+            The affected hours have no _SUCCESS marker yet, so jobs that need them are waiting. tributary archive status shows the
+            reason
       - alert: HourlyFilesWaitForSource
         expr: tributary_archive_problems{kind="hourly_source"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The hours of {{ $value }} topics on {{ $labels.instance }} get no _SUCCESS, because a link lacks records"
+          summary: >-
+            The hourly files of {{ $value }} topics on {{ $labels.instance }} get no _SUCCESS marker, because a link is missing
+            records
           description: >-
-            tributary archive status names the link. Bring its source back, or stop waiting for it with tributary link waive
+            tributary archive status shows the link. Make its source cluster available again, or stop waiting for it with tributary
+            link waive
       - alert: ArchiveLostRecords
         expr: >-
           increase(tributary_archive_lost_offsets_total[10m]) > 0
@@ -211,8 +221,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} deleted {{ $value }} offsets before they were archived"
           description: >-
-            The archive has a gap there. Its log names the partitions. Raise retention.ms, or
-            tributary.archive.max.waiting.bytes, so that brokers keep records for as long as the archive can fail
+            The archive has a gap at these offsets. The broker's log lists the partitions. Raise retention.ms or
+            tributary.archive.max.waiting.bytes, so that brokers keep records through the longest expected outage of the archive
 
   - name: tributary-controllers
     rules:
@@ -225,8 +235,8 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.region }} {{ $labels.cluster }} has no active controller"
           description: >-
-            No leader is elected, no topic created, and groups do not work. More than half of the controllers have to run
-            and reach each other: start those that are down
+            Partition leaders cannot be elected, topics cannot be created, and consumer groups do not work. A majority of the
+            controllers must be running and able to reach each other. Start the controllers that are down
       - alert: SeveralActiveControllers
         expr: >-
           sum by (namespace, region, cluster) (kafka_controller_kafkacontroller_activecontrollercount
@@ -236,8 +246,8 @@ groups:
         annotations:
           summary: "{{ $value }} nodes of cluster {{ $labels.region }} {{ $labels.cluster }} are active controllers"
           description: >-
-            All but one of them are cut off from the others, or belong to a copy of the cluster. Run tributary -X BROKER quorum
-            describe with a broker that your clients use, and stop the active controllers that it does not name as leader
+            All but one of them are isolated by a network partition, or belong to a copy of the cluster. Run tributary -X BROKER
+            quorum describe with a broker that your clients use, and stop the active controllers that it does not show as the leader
       - alert: ControllersMissing
         expr: >-
           max by (namespace, region, cluster) (kafka_server_raft_metrics_number_of_voters
@@ -247,10 +257,10 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} controllers of cluster {{ $labels.region }} {{ $labels.cluster }} do not run"
+          summary: "{{ $value }} controllers of cluster {{ $labels.region }} {{ $labels.cluster }} are not running"
           description: >-
-            The cluster works while more than half of them run. tributary quorum describe shows which are silent: start
-            them, or replace them
+            The cluster works as long as a majority of the controllers is running. tributary quorum describe shows which are
+            unresponsive. Start or replace them
       - alert: ControllerBehind
         expr: >-
           max by (namespace, region, cluster) (kafka_server_raft_metrics_log_end_offset offset 2m
@@ -261,10 +271,10 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Controller {{ $labels.instance }} lacks {{ $value }} records that others had two minutes ago"
+          summary: "Controller {{ $labels.instance }} is missing {{ $value }} metadata records that others had two minutes ago"
           description: >-
-            It cannot take over while it is behind. Its log says why it does not copy them: look at its disk and its
-            connection to the other controllers
+            A lagging controller cannot become the active controller. Its log shows why it is not replicating. Check its disk and
+            its connection to the other controllers
       - alert: RepeatedElections
         expr: >-
           max by (namespace, region, cluster) (changes(kafka_server_raft_metrics_current_epoch[10m])
@@ -273,36 +283,38 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.region }} {{ $labels.cluster }} has elected a controller {{ $value }} times in 10 minutes"
           description: >-
-            The controllers lose each other, or one of them hangs. Their logs say who gave up and why: look at the network,
-            and at disks that are slow to sync
+            The controllers keep losing contact with each other, or one of them is unresponsive. Their logs show the reason for each
+            election. Check the network, and look for disks that are slow to sync
       - alert: NodeUnhealthy
         expr: tributary_health_problems{severity="unhealthy"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Node {{ $labels.instance }} has {{ $value }} problems of the kind {{ $labels.kind }}"
-          description: "Stop no other node. tributary cluster health and the node's log name the cause and the next step"
+          description: "Do not stop any other node. tributary cluster health and the node's log show the cause and the next step"
       - alert: NodeNeedsAttention
         expr: tributary_health_problems{severity="warning", kind!~"archive_.*"} > 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.instance }} has {{ $value }} warnings of the kind {{ $labels.kind }}"
-          description: "Clients are served. tributary cluster health and the node's log name the cause and the next step"
+          description: "Clients are still being served. tributary cluster health and the node's log show the cause and the next step"
       - alert: CertificateExpires
         expr: tributary_tls_certificate_expiry_timestamp_seconds - time() < 30 * 86400
         labels: {severity: warning}
         annotations:
           summary: "The certificate {{ $labels.subject }} of node {{ $labels.instance }} expires within 30 days, or has expired"
-          description: "Put a new one into {{ $labels.source }}. The node reloads it without a restart"
+          description: "Put a new certificate in {{ $labels.source }}. The node reloads it without a restart"
       - alert: CommittedRecordsTruncated
         expr: tributary_health_problems{kind="truncated_records"} > 0
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.instance }} has truncated {{ $value }} logs, because their leader lacks records"
+          summary: >-
+            Node {{ $labels.instance }} has truncated committed records from {{ $value }} logs, because the partition leader does
+            not have them
           description: >-
-            The node keeps the records for log.truncated.retention.ms. tributary cluster health names the folders, and says which
-            records to send again with tributary topic resend
+            The node keeps the records for log.truncated.retention.ms. tributary cluster health lists the directories, and the
+            records to produce again with tributary topic resend
       - alert: BrokersOffline
         expr: >-
           max by (namespace, region, cluster) (kafka_controller_kafkacontroller_fencedbrokercount
@@ -310,10 +322,10 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} brokers of cluster {{ $labels.region }} {{ $labels.cluster }} do not run, or cannot reach the controllers"
+          summary: "{{ $value }} brokers of cluster {{ $labels.region }} {{ $labels.cluster }} are down, or cannot reach the controllers"
           description: >-
-            Others lead their partitions. tributary broker list shows them as OFFLINE: start them, replace them, or remove
-            them with tributary broker decommission
+            Other brokers now lead their partitions. tributary broker list shows them as OFFLINE. Start them, replace them, or
+            remove them with tributary broker decommission
 
   - name: tributary-consumers
     rules:
@@ -325,30 +337,30 @@ groups:
             Producer {{ $labels.producer_id }} has had a transaction open in {{ $labels.topic }}-{{ $labels.partition }}
             for {{ $value | humanizeDuration }}
           description: >-
-            Consumers with read_committed get no later records. tributary txn list -t {{ $labels.topic }} names the
-            transactional id, and tributary txn abort ends the transaction
+            Consumers with read_committed cannot read later records. tributary txn list -t {{ $labels.topic }} shows the
+            transactional ID, and tributary txn abort aborts the transaction
       - alert: ConsumerGroupBehind
         expr: tributary_consumergroup_lag_seconds{consumergroup!~"console-consumer-.*|console-share-consumer"} > 900
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
-          description: "tributary group describe shows its members and partitions. Delete the group if nobody uses it any more"
-      # It looks back, because a running consumer soon commits a later offset.
+          description: "tributary group describe shows the group's members and partitions. Delete the group if it is no longer used"
+      # This rule looks back 10 minutes, because a running consumer soon commits a later offset.
       - alert: ConsumerLostRecords
         expr: max_over_time(tributary_consumergroup_deleted_unread_offsets{consumergroup!~"console-consumer-.*|console-share-consumer"}[10m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} offsets of {{ $labels.topic }} were deleted before group {{ $labels.consumergroup }} has read them"
+          summary: "{{ $value }} offsets of {{ $labels.topic }} were deleted before group {{ $labels.consumergroup }} read them"
           description: >-
-            tributary group describe names them, and tributary replay can fetch them from the archive. Raise retention.ms or add
-            consumers. Delete the group if nobody uses it any more
+            tributary group describe lists the offsets, and tributary replay can fetch the records from the archive. Raise
+            retention.ms or add consumers. Delete the group if it is no longer used
       - alert: ConsumerLagUnknown
         expr: tributary_consumergroup_lag_unknown_partitions > 0 or tributary_consumergroup_lag_incomplete > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.instance }} cannot measure the whole lag of its groups {{ $labels.consumergroup }}"
+          summary: "Node {{ $labels.instance }} cannot measure the full lag of its consumer groups {{ $labels.consumergroup }}"
           description: >-
-            If a group is named, tributary group describe shows the partitions without a leader, or with an offset beyond the
-            end. Otherwise raise group.lag.max.offsets.per.partition, or delete unused groups
+            If the alert shows a group, tributary group describe lists its partitions that have no leader, or an offset beyond the
+            log end. Otherwise raise group.lag.max.offsets.per.partition, or delete unused groups
