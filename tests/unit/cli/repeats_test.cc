@@ -76,5 +76,30 @@ TEST(Repeats, EveryOptionOfEveryCommand_AddsUpOrIsRefused) {
   EXPECT_GT(walked, 250);
 }
 
+std::string error_of(const std::string& line) {
+  Session session;
+  try {
+    parse_command_line(*make_program(session), split(line, ' '));
+  } catch (const CLI::ParseError& error) {
+    return error.what();
+  }
+  return {};
+}
+
+TEST(Alternatives, NoneGiven_ListsThoseInTheHelp) {
+  EXPECT_EQ(error_of("config list"), "give one of --topic, --group, --broker or --broker-defaults");
+  EXPECT_EQ(error_of("topic add-partitions orders"), "give one of --num or --partitions");
+  EXPECT_EQ(error_of("config list --entity-type topics"), "");
+}
+
+TEST(Alternatives, SeveralGiven_AreRejectedIfOnlyOneIsAllowed) {
+  EXPECT_EQ(error_of("group seek billing --to end --shift-by 1"), "give only one of --to and --shift-by");
+  EXPECT_EQ(error_of("config list --topic orders --group billing"), "");
+}
+
+TEST(Alternatives, OneGiven_OtherMissingArgumentsAreStillReported) {
+  EXPECT_EQ(error_of("config get --topic orders"), "keys is required");
+}
+
 }  // namespace
 }  // namespace tributary::cli
