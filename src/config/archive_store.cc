@@ -21,7 +21,7 @@ class StoreChecks {
     const std::string_view last = bucket_.substr(bucket_.rfind('.') + 1);
     expect(last, R"([^/?\s]+)",
            fmt::format(
-               "only the name, such as my-backup; put a folder into {} and the address of the store into {}",
+               "only the name, such as my-backup; put a path prefix in {} and the address of the store in {}",
                name_of("prefix"), name_of("endpoint")));
     if (kind_ == "azure") {
       expect("container", "[a-z0-9][a-z0-9-]{2,62}", "3 to 63 lower-case letters, digits and hyphens");
@@ -34,7 +34,7 @@ class StoreChecks {
         complain("endpoint", "the address of the account, without the container");
     } else {
       expect("endpoint", kind_ == "s3" ? R"((https?://[^/?#@\s]+/?)?)" : R"(https?://[^/?#@\s]+/?)",
-             fmt::format("http(s)://host[:port] without a path; put the bucket into {} and a folder into {}",
+             fmt::format("http(s)://host[:port] without a path; put the bucket in {} and a path prefix in {}",
                          bucket_, name_of("prefix")));
     }
     if (kind_ == "s3") return;
@@ -82,8 +82,10 @@ std::vector<Complaint> check_archive_store(const Values& values) {
       StoreChecks(values, first = setting, found).run();
     else
       found.push_back(
-          {setting, fmt::format("{} and {} are both set, but the archive has one store; remove one of them",
-                                first, setting)});
+          {setting,
+           fmt::format(
+               "{} and {} are both set, but the archive can use only one object store; remove one of them",
+               first, setting)});
   }
   return found;
 }

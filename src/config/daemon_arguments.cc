@@ -27,18 +27,18 @@ constexpr DaemonOption kDaemonOptions[] = {
     {"--version", &Given::version, "print the version and exit"},
     {"--config", &Given::yaml_files, "YAML configuration file; several files are merged in order"},
     {"--properties", &Given::properties_files, "Java properties file, such as Kafka's server.properties"},
-    {"--set", &Given::overrides, "set name=value; overrides configuration files, and an earlier --set"},
+    {"--set", &Given::overrides, "set name=value; overrides configuration files and any earlier --set"},
     {"--override", &Given::kafka_overrides,
      "set name=value as kafka-server-start.sh does; an unknown name is only a warning"},
     {"--default-config", &Given::default_file,
-     "YAML file to use if there is no other configuration, also not in KAFKA_* variables"},
+     "YAML file to use if neither the command line nor KAFKA_* variables give a configuration"},
     {"--check-config", &Given::check_config, "check the configuration and exit"},
     {"--adopt-check", &Given::adopt_check,
-     "check whether the broker can take over the data directory of a stopped Apache Kafka, and exit; changes "
-     "nothing"},
+     "check whether the broker can take over the data directory of a stopped Apache Kafka broker, and exit; "
+     "changes nothing"},
     {"--rebuild-quorum", &Given::rebuild_quorum,
-     "make this stopped node the only controller that votes, and exit; for a cluster that has lost most of "
-     "its controllers for good"},
+     "make this stopped node the only voter of the controller quorum, and exit; for a cluster that has "
+     "permanently lost a majority of its controllers"},
     {"--dry-run", &Given::dry_run, "show what --rebuild-quorum would keep and lose; changes nothing"},
     {"--print-defaults", &Given::print_defaults, "print all settings with their defaults as YAML and exit"},
     {"--print-config-docs", &Given::print_docs, "print docs/reference/configuration.md and exit"},

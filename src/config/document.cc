@@ -85,7 +85,7 @@ std::string broker_table(auto keep) {
     if (keep(setting))
       text += fmt::format("| `{}` | {} | {} | {} | {}{} |\n", setting.name, type_cell(setting),
                           default_cell(setting), change_cell(setting), setting.doc,
-                          is_for_each_listener(setting) ? " *Also for one listener.*" : "");
+                          is_for_each_listener(setting) ? " *Can also be set per listener.*" : "");
   return text;
 }
 
@@ -114,14 +114,14 @@ constexpr std::string_view kIntroduction = R"(# Configuration
 This page is generated from the table of settings by `tributaryd --print-config-docs`. Change the table, not the page.
 
 Settings come from YAML files (`--config FILE`), Java properties files such as Kafka's `server.properties` (`--properties FILE`)
-and `--set name=value`. Files of one kind are merged in order; properties override YAML, and `--set` overrides both. Settings that
-are changed in the running cluster override all of them. If the configuration is invalid, the start fails with exit code 78 and
-lists all errors. `--check-config` does the same check without a start.
+and `--set name=value`. Files of one kind are merged in order; properties override YAML, and `--set` overrides both. Dynamic settings,
+which are changed in the running cluster, override all of them. If the configuration is invalid, the broker lists all errors and exits
+with status 78. `--check-config` runs the same check without starting the broker.
 
 `tributaryd server.properties --override name=value` works as with Kafka. Without any of these, the settings can come from
 [the variables of Kafka's images](../start/kafka-image.md#how-variables-become-settings).
 
-The names are Kafka's. In YAML a dot may be written as nesting:
+Settings have the same names as in Kafka. In YAML, a dotted name can also be written as nested keys:
 
 ```yaml
 log.segment.bytes: 64MiB
@@ -138,29 +138,33 @@ inter.broker.listener.name: INTERNAL
 
 - Sizes accept `B KiB MiB GiB TiB` and `kB MB GB TB`, durations `ms s m h d w`. A plain number is in the setting's own unit.
   Properties files accept plain numbers only, as in Kafka.
-- Booleans are `true` and `false`. Lists are YAML lists, or text with commas. Unknown and duplicate keys are errors in YAML and
+- Booleans are `true` and `false`. Lists are YAML lists, or comma-separated strings. Unknown and duplicate keys are errors in YAML and
   `--set`. In a properties file an unknown key causes a warning.
-- Files are UTF-8, with or without a byte order mark and with any line ends. YAML may be UTF-16, too.
+- Files are UTF-8, with or without a byte order mark and with any line endings. YAML files may also be UTF-16.
 - A listener is a map of `name`, `host` (default: all interfaces), `port` and `protocol` (default: plaintext), or text as in
   Kafka: `INTERNAL://[::1]:9192`.
 - `${NAME}` and `${NAME:-default}` in YAML values stand for environment variables. `${NAME:+text}` is `text` if
   the variable has a value, and empty otherwise. `$${` is a literal `${`.
 - A secret can be read from a file: in YAML, add `_file` to its key and give the path. The files of key stores and trust stores
   are [watched](../operate/tls.md#replace-certificates).
-- `listener.name.<listener>.<setting>`, with the listener in lower case, counts for that listener only. The table marks the
-  settings that allow it with *Also for one listener*; the start warns of any other.
+- `listener.name.<listener>.<setting>`, with the listener in lower case, applies to that listener only. The table marks the
+  settings that allow it with *Can also be set per listener*; any other setting with this prefix causes a warning at startup.
 - `links` is a map of links to other clusters; [regions.md](../guides/regions.md) shows examples. Each becomes a setting
   `tributary.link.NAME` with JSON as its value, which can also be set directly.
-- `topics`, `users`, `acls` and `quotas` [declare what the cluster has](../guides/declarations.md).
-- In a Marathon task, `advertised.listeners` follows from `HOST` and `PORT_*` unless it is set, and CPUs and memory are those of the
-  app. The start fails if a host port does not lead to the listener that it is advertised for.
-- `controller.quorum.bootstrap.servers` decides what a node with the role `controller` belongs to. Without it the node is a cluster
-  of its own. With the addresses of several controllers, itself included, it forms a cluster with them: [clusters.md](../operate/clusters.md).
-  With the address of one other controller the start fails; set `process.roles=broker` to join it.
+- `topics`, `users`, `acls` and `quotas` [declare the cluster's resources](../guides/declarations.md).
+- In a Marathon task, `advertised.listeners` is derived from `HOST` and `PORT_*` unless it is set, and CPUs and memory are those of the
+  app. The broker does not start if a host port is not mapped to the listener that it is advertised for.
+- `controller.quorum.bootstrap.servers` determines which cluster a node with the role `controller` belongs to. If it is not set, the
+  node forms a single-node cluster. If it lists several controllers, including this node, they form a cluster together; see
+  [clusters.md](../operate/clusters.md).
+  If it lists only one other controller, the node does not start; set `process.roles=broker` to join that controller's cluster.
 
-The column *Change* tells how to change a setting while the broker runs: `restart` means not at all, `per broker` and `cluster-wide`
-through Kafka's configuration requests, `per listener` likewise with a listener's prefix, and `SIGHUP` by editing the file and sending
-that signal.
+The column *Change* shows how a new value takes effect:
+
+- `restart`: edit the configuration file and restart the broker.
+- `per broker` and `cluster-wide`: change the setting dynamically, with `tributary config set` or `kafka-configs.sh`.
+- `per listener`: change it dynamically, with the listener prefix.
+- `SIGHUP`: edit the configuration file and send SIGHUP to reload it.
 )";
 
 }  // namespace
@@ -183,22 +187,29 @@ std::string config_docs_markdown() {
   std::string text(kIntroduction);
   text += "\n## Settings that Kafka does not have\n\n" + broker_table([](const Setting& s) { return s.own; });
   text +=
-      "\n## Topics\n\nThe broker settings in the column *Default set by* change the default of a topic "
-      "setting. The first one that is "
-      "set counts.\n\n" +
+      "\n"
+      "## Topics\n\n"
+      "The broker settings in the column *Default set by* change the default of a topic setting. The first "
+      "one that is set applies.\n\n" +
       topic_table();
   text += "\n## Brokers\n\n" + with_standing(Standing::kActive);
   text +=
-      "\n## No effect yet\n\nThe broker does not read these settings. They are accepted, and the start warns "
-      "if they change a default.\n\n" +
+      "\n"
+      "## No effect yet\n\n"
+      "The broker does not read these settings. They are accepted, and the broker logs a warning at startup "
+      "if one differs from its default.\n\n" +
       with_standing(Standing::kUnbuilt);
   text +=
-      "\n## Security settings that are not supported\n\nThe start fails if one of these settings has another "
-      "value than its default, because the protection would not exist.\n\n" +
+      "\n"
+      "## Security settings that are not supported\n\n"
+      "The broker does not start if one of these settings differs from its default, because it cannot "
+      "provide the protection that the setting asks for.\n\n" +
       with_standing(Standing::kSecurity);
   text +=
-      "\n## Ignored\n\nThese settings have no meaning in this broker. The start warns if they change a "
-      "default.\n\n" +
+      "\n"
+      "## Ignored\n\n"
+      "These settings have no meaning in this broker. The broker logs a warning at startup if one differs "
+      "from its default.\n\n" +
       with_standing(Standing::kIgnored);
   return text;
 }

@@ -141,7 +141,7 @@ Result<FaultDomain> find_fault_domain(const Neighbours& neighbours) {
       return found;
     }
     answers += fmt::format("{}{}: {}", answers.empty() ? "" : "; ", name,
-                           found ? "it does not know the zone" : found.error().message);
+                           found ? "no zone reported" : found.error().message);
   }
   return unknown(std::move(answers));
 }

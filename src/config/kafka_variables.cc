@@ -92,8 +92,9 @@ void apply_variables(const std::vector<Variable>& variables, const Surroundings&
   for (const Variable& variable : variables) {
     const Variable& first = *std::ranges::find(variables, variable.setting, &Variable::setting);
     if (first.value != variable.value)
-      collector.error(variable.name, fmt::format("{} gives {} another value; remove one of the two",
-                                                 first.name, variable.setting));
+      collector.error(variable.name,
+                      fmt::format("{} sets {} to a different value; remove one of the two variables",
+                                  first.name, variable.setting));
     properties.push_back({variable.setting, variable.value, static_cast<int>(properties.size())});
   }
   if (const Status resolved = resolve_providers(properties, surroundings); !resolved)
@@ -166,7 +167,7 @@ void load_kafka_variables(const Surroundings& surroundings, Collector& collector
     if (is_for_bitnami_security(variable.name) && !used.contains(variable.name))
       collector.warn(
           variable.name,
-          "it has no effect, because no listener of KAFKA_CFG_LISTENERS takes its TLS or SASL from it");
+          "this variable has no effect, because no listener in KAFKA_CFG_LISTENERS uses it for TLS or SASL");
   }
   if (!ignored.empty())
     collector.warn("environment",
@@ -182,11 +183,10 @@ void warn_of_kafka_variables(const Surroundings& surroundings, Collector& collec
     if (is_setting && variable.name.starts_with(kKafkaPrefix)) names.push_back(variable.name);
   }
   if (names.empty()) return;
-  collector.warn(
-      "environment",
-      fmt::format("not applied as settings: {}. Kafka's variables count only if the broker gets no "
-                  "configuration on its command line, and one of them sets its roles, id or listeners",
-                  fmt::join(names, ", ")));
+  collector.warn("environment",
+                 fmt::format("not applied as settings: {}. KAFKA_* variables apply only if the command line "
+                             "gives no configuration, and one of them sets the node's roles, ID or listeners",
+                             fmt::join(names, ", ")));
 }
 
 }  // namespace tributary::config

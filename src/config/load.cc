@@ -164,7 +164,7 @@ Result<std::string> read_text(const std::string& path, const Surroundings& surro
   // The text has no NUL character, so the bytes can have one only if they are UTF-16.
   if (utf16 == Utf16::kRefused && bytes.find('\0') != std::string::npos)
     return fail(Errc::kInvalidArgument,
-                "the file is UTF-16, which Kafka's programs cannot read; save it as UTF-8");
+                "the file is UTF-16, which Kafka's tools cannot read; save it as UTF-8");
   return text;
 }
 
@@ -250,7 +250,7 @@ void load_override(std::string_view assignment, Collector& collector) {
                    {Source::kCommandLine, where});
   // Orchestrators put an operator's settings behind their own, so this is no error.
   if (earlier && earlier != values.find(name) && setting->standing != Standing::kIgnored)
-    collector.warn(where, fmt::format("{} is given more than once; only the last value counts", name));
+    collector.warn(where, fmt::format("{} is given more than once; only the last value applies", name));
 }
 
 Surroundings real_surroundings() {

@@ -44,8 +44,8 @@ class Ports {
     const auto outer = get(fmt::format("PORT_{}", listener.port));
     if (!outer)
       return wrong(
-          fmt::format("listener {} listens on port {}, which no port mapping of the Marathon app has as its "
-                      "containerPort: change either",
+          fmt::format("listener {} listens on port {}, but no port mapping of the Marathon app has that "
+                      "containerPort: change the listener or the mapping",
                       listener.name, listener.port));
     const auto host_ports = split_list(get("PORTS").value_or(""));
     if (std::ranges::find(host_ports, *outer) == host_ports.end())

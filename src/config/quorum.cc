@@ -91,13 +91,13 @@ std::vector<Complaint> check_voters(const Values& values, const Listeners& liste
     const Server server(text);
     if (!server.port) return {{setting, fmt::format("{} must have a port, as in host:9093", text)}};
     if (!distinct.insert(join_address(server.host, *server.port)).second)
-      return {{setting, fmt::format("{} is named twice", text)}};
+      return {{setting, fmt::format("{} is listed twice", text)}};
     has_ids |= server.id.has_value();
     names_this_node |= server.id == node_id(values);
   }
   if (!has_ids || names_this_node) return {};
-  return {{setting,
-           fmt::format("{} does not name this node, which has the node.id {}", setting, node_id(values))}};
+  return {
+      {setting, fmt::format("{} does not list this node, whose node.id is {}", setting, node_id(values))}};
 }
 
 }  // namespace
@@ -108,9 +108,10 @@ std::vector<Complaint> doubts_about_quorum(const Values& values) {
   if (!is_cluster_controller(values)) return {};
   std::vector<Complaint> doubts;
   if (quorum_size(values) == 2 && !values.is_set("controller.quorum.size")) {
-    doubts.push_back({servers_setting(values),
-                      "with two controllers, no leader is elected and no topic created while either is down; "
-                      "name three, or set controller.quorum.size to 2 if you mean it"});
+    doubts.push_back(
+        {servers_setting(values),
+         "with two controllers, no leader can be elected and no topic created while either one is down; list "
+         "three controllers, or set controller.quorum.size to 2 if this is intended"});
   }
   if (has_role(values, "broker")) return doubts;
   std::vector<std::string_view> missing;
@@ -118,11 +119,9 @@ std::vector<Complaint> doubts_about_quorum(const Values& values) {
     if (!values.is_set(setting)) missing.push_back(setting);
   }
   if (missing.empty()) return doubts;
-  doubts.push_back(
-      {"process.roles",
-       fmt::format("set {} on this controller, too: for new topics and a new cluster, the controllers' "
-                   "values count, not those of the brokers",
-                   fmt::join(missing, " and "))});
+  doubts.push_back({"process.roles", fmt::format("set {} on this controller, too: for new topics and a new "
+                                                 "cluster, the controllers' values apply, not the brokers'",
+                                                 fmt::join(missing, " and "))});
   return doubts;
 }
 
@@ -143,11 +142,10 @@ std::vector<Complaint> check_quorum(const Values& values, const Surroundings& su
     for (const std::string& server : values.get_list(setting)) {
       if (self.is(Server(server))) continue;
       return {
-          {setting,
-           fmt::format("{} names the controller {}, which is not this node. To join that controller's "
-                       "cluster, set process.roles=broker. For a cluster of several controllers, name all "
-                       "of them. To run this node alone, remove the setting",
-                       setting, server)}};
+          {setting, fmt::format("{} lists the controller {}, which is not this node. To join that "
+                                "controller's cluster, set process.roles=broker. For a cluster of several "
+                                "controllers, list all of them. To run this node alone, remove the setting",
+                                setting, server)}};
     }
   }
   return {};

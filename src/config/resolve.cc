@@ -89,7 +89,7 @@ class Checks {
   // The cluster id is written into the data directory at the first start.
   void check_cluster_id() {
     require(values_.get_string("cluster.id").find_first_of(" \t#") == std::string::npos, "cluster.id",
-            "cluster.id must not contain blanks or #; put a comment on a line of its own");
+            "cluster.id must not contain spaces or #; put a comment on a line of its own");
   }
 
   void check_admin() {
@@ -107,7 +107,7 @@ class Checks {
     for (const std::string& url : values_.get_list(kHdfs))
       require(re2::RE2::FullMatch(url, kOrigin), kHdfs,
               fmt::format(
-                  "{}: expected the web address of a name node, such as http://namenode1:9870, got \"{}\"",
+                  "{}: expected the HTTP address of a NameNode, such as http://namenode1:9870, got \"{}\"",
                   kHdfs, url));
     std::ranges::move(check_archive_store(values_), std::back_inserter(found_));
     if (!archive_store_kind(values_).empty()) return;
@@ -118,7 +118,7 @@ class Checks {
       require(values_.get_string(topics).empty(), topics,
               needs_store(fmt::format("{} needs an object store", topics)));
     require(values_.get_list(kHdfs).empty(), kHdfs,
-            needs_store("hourly files in HDFS are made from the archive"));
+            needs_store("hourly files in HDFS are generated from the archive, which needs an object store"));
     require(!values_.get_bool("remote.log.storage.system.enable"), "remote.log.storage.system.enable",
             needs_store("tiered storage needs an object store"));
   }

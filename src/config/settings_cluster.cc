@@ -7,19 +7,19 @@ namespace {
 // clang-format off: one row of the table takes few lines
 constexpr Setting kRows[] = {
     {.name = "auto.leader.rebalance.enable", .type = kBoolean, .default_value = "true",
-     .doc = "Return leadership to preferred replicas periodically."},
+     .doc = "Periodically move leadership back to the preferred replicas."},
     {.name = "broker.heartbeat.interval.ms", .type = kInt, .unit = kMilliseconds, .default_value = "2000",
      .doc = "Interval between a broker's heartbeats to the controller."},
     {.name = "broker.id", .type = kInt, .default_value = "-1",
      .doc = "Older name of `node.id`; used if `node.id` is not set."},
     {.name = "broker.rack", .type = kString,
-     .doc = "Rack or zone of this broker. Replicas are spread over racks; consumers can read from replicas in "
-            "theirs."},
+     .doc = "Rack or zone of this broker. Replicas are spread across racks, and consumers can read from a replica in "
+            "their own rack."},
     {.name = "broker.session.timeout.ms", .type = kInt, .unit = kMilliseconds, .default_value = "9000",
      .doc = "The controller fences a broker that sends no heartbeat for this long. Between Tributary's controllers and "
             "Tributary's brokers, `broker.silence.timeout.ms` applies instead."},
     {.name = "controlled.shutdown.enable", .type = kBoolean, .default_value = "true",
-     .doc = "Hand over leadership before stopping."},
+     .doc = "Transfer partition leadership to other brokers before stopping."},
     {.name = "controller.listener.names", .type = kList, .default_value = "",
      .doc = "Names of the controller's listeners. They are not advertised to clients."},
     {.name = "controller.performance.always.log.threshold.ms", .type = kLong, .unit = kMilliseconds,
@@ -35,9 +35,9 @@ constexpr Setting kRows[] = {
      .standing = kUnbuilt,
      .doc = "Let controllers add themselves to the voters."},
     {.name = "controller.quorum.bootstrap.servers", .type = kList, .default_value = "",
-     .doc = "Addresses of the cluster's controllers. A node that is a controller itself lists all controllers, "
-            "and forms a cluster with them at its first start. A broker finds its cluster through them. The name of a "
-            "DNS service, as in `_controller._tcp.example.com`, stands for all servers in its SRV records."},
+     .doc = "Addresses of the cluster's controllers. A broker uses them to find its cluster. On a controller, list "
+            "all controllers: they form the cluster when they first start. A DNS service name, such as "
+            "`_controller._tcp.example.com`, stands for all servers in its SRV records."},
     {.name = "controller.quorum.election.backoff.max.ms", .type = kInt, .unit = kMilliseconds,
      .default_value = "1000", .allowed = "[0,]", .standing = kUnbuilt,
      .doc = "Maximum wait between elections in the quorum."},
@@ -52,8 +52,8 @@ constexpr Setting kRows[] = {
      .doc = "Maximum size of the part of a metadata snapshot in one response."},
     {.name = "controller.quorum.fetch.timeout.ms", .type = kInt, .unit = kMilliseconds,
      .default_value = "2000", .allowed = "[0,]",
-     .doc = "A controller starts an election if it cannot fetch from the active one for this long. If this is not "
-            "set, 1500 ms apply."},
+     .doc = "A controller starts an election if it cannot fetch from the active controller for this long. If this is "
+            "not set, the timeout is 1500 ms."},
     {.name = "controller.quorum.request.timeout.ms", .type = kInt, .unit = kMilliseconds,
      .default_value = "2000", .allowed = "[0,]",
      .doc = "Timeout of requests between voters."},
@@ -61,7 +61,7 @@ constexpr Setting kRows[] = {
      .allowed = "[0,]",
      .doc = "Wait before a request between voters is retried."},
     {.name = "controller.quorum.voters", .type = kList, .default_value = "",
-     .doc = "The same as controller.quorum.bootstrap.servers, with the node ids: id@host:port."},
+     .doc = "Like `controller.quorum.bootstrap.servers`, but with node IDs: id@host:port."},
     {.name = "controller.quota.window.num", .type = kInt, .default_value = "11", .allowed = "[1,]",
      .doc = "Number of samples for the quota on topic and partition changes."},
     {.name = "controller.quota.window.size.seconds", .type = kInt, .unit = kSeconds, .default_value = "1",
@@ -87,7 +87,7 @@ constexpr Setting kRows[] = {
      .doc = "Maximum size of a batch in the metadata log."},
     {.name = "leader.imbalance.check.interval.seconds", .type = kLong, .unit = kSeconds,
      .default_value = "300", .allowed = "[1,]",
-     .doc = "Interval between checks whether preferred replicas lead."},
+     .doc = "Interval between checks that the preferred replicas are the leaders."},
     {.name = "leader.replication.throttled.rate", .type = kLong, .unit = kBytesPerSecond,
      .default_value = "9223372036854775807", .allowed = "[0,]", .scope = kClusterWide,
      .listed = false,
@@ -107,30 +107,30 @@ constexpr Setting kRows[] = {
      .doc = "Age at which the metadata log starts a new segment."},
     {.name = "metadata.max.idle.interval.ms", .type = kInt, .unit = kMilliseconds, .default_value = "500",
      .allowed = "[0,]",
-     .doc = "The active controller writes an empty record after this long without others. Without brokers of "
-            "Apache Kafka it waits at least 5 seconds, and the only voter writes none. 0 means never; then "
-            "voters may not notice that one of their disks was rolled back."},
+     .doc = "The active controller writes an empty record if it has written nothing for this long. If the cluster "
+            "has no Apache Kafka brokers, it waits at least 5 seconds, and a sole voter writes none. 0 disables "
+            "these records; voters may then not notice that one of their disks was rolled back."},
     {.name = "metadata.max.retention.bytes", .type = kLong, .unit = kBytes, .default_value = "104857600",
-     .doc = "Size of metadata log and snapshots beyond which old ones are deleted."},
+     .doc = "Maximum total size of the metadata log and its snapshots before old ones are deleted."},
     {.name = "metadata.max.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "604800000",
      .doc = "Age at which old metadata log segments and snapshots are deleted."},
     {.name = "node.id", .type = kInt, .allowed = "[0,]",
-     .doc = "Id of this node in the cluster. It belongs to the data directory and cannot change. "
-            "Tributary's controllers give a node without one the next free id."},
+     .doc = "ID of this node in the cluster. It is tied to the data directory and cannot change. If it is not set, "
+            "Tributary's controllers assign the next free ID."},
     {.name = "num.replica.fetchers", .type = kInt, .default_value = "1", .allowed = "[1,]",
      .scope = kClusterWide, .standing = kUnbuilt,
-     .doc = "Fetchers per broker that this one replicates from."},
+     .doc = "Number of fetchers for each broker that this broker replicates from."},
     {.name = "process.roles", .type = kList, .default_value = "broker,controller",
      .allowed = "+broker|controller",
-     .doc = "Roles of this node. Controllers elect one of them, which manages the cluster; brokers hold the records. "
-            "Usually a node is both."},
+     .doc = "Roles of this node. Brokers store the records. Controllers elect an active controller, which manages "
+            "the cluster. Usually a node has both roles."},
     {.name = "replica.alter.log.dirs.io.max.bytes.per.second", .type = kLong, .unit = kBytesPerSecond,
      .default_value = "9223372036854775807", .allowed = "[0,]", .scope = kClusterWide,
      .listed = false,
      .doc = "Maximum rate of moves between log directories."},
     {.name = "replica.fetch.backoff.ms", .type = kInt, .unit = kMilliseconds, .default_value = "1000",
      .allowed = "[0,]",
-     .doc = "Wait of a follower after a failed fetch."},
+     .doc = "How long a follower waits after a failed fetch."},
     {.name = "replica.fetch.max.bytes", .type = kInt, .unit = kBytes, .default_value = "1048576",
      .allowed = "[0,]",
      .doc = "Bytes per partition that a follower requests."},
@@ -145,10 +145,10 @@ constexpr Setting kRows[] = {
      .default_value = "5000",
      .doc = "Interval between writes of the high watermarks to disk."},
     {.name = "replica.lag.time.max.ms", .type = kLong, .unit = kMilliseconds, .default_value = "30000",
-     .doc = "A follower that has not caught up for this long leaves the in-sync replicas."},
+     .doc = "A follower that has not caught up for this long is removed from the ISR."},
     {.name = "replica.selector.class", .type = kString,
-     .doc = "How to choose the replica that a consumer reads from. Supported is Kafka's "
-            "`org.apache.kafka.common.replica.RackAwareReplicaSelector`."},
+     .doc = "How to choose the replica that a consumer reads from. Kafka's "
+            "`org.apache.kafka.common.replica.RackAwareReplicaSelector` is supported."},
     {.name = "replica.socket.receive.buffer.bytes", .type = kInt, .unit = kBytes, .default_value = "65536",
      .standing = kUnbuilt,
      .doc = "Receive buffer of a follower's connection; -1 uses the system's default."},
@@ -162,7 +162,7 @@ constexpr Setting kRows[] = {
      .doc = "Length of a sample for replication throttling."},
     {.name = "server.max.startup.time.ms", .type = kLong, .unit = kMilliseconds,
      .default_value = "9223372036854775807", .allowed = "[0,]", .standing = kInternal,
-     .doc = "Maximum duration of a start."},
+     .doc = "Maximum time that startup may take."},
     {.name = "unstable.api.versions.enable", .type = kBoolean, .default_value = "false",
      .standing = kInternal,
      .doc = "Serve unreleased versions of requests."},

@@ -7,7 +7,7 @@ namespace {
 // clang-format off: one row of the table takes few lines
 constexpr Setting kRows[] = {
     {.name = "advertised.listeners", .type = kList, .allowed = "+",
-     .doc = "Addresses that clients and other brokers get, if they differ from `listeners`."},
+     .doc = "Addresses that clients and other brokers are told to connect to, if they differ from `listeners`."},
     {.name = "background.threads", .type = kInt, .default_value = "10", .allowed = "[1,]",
      .scope = kClusterWide, .standing = kIgnored,
      .doc = "Threads for background work. This broker uses `io.threads`."},
@@ -22,7 +22,7 @@ constexpr Setting kRows[] = {
      .doc = "Maximum size of a fetch response, whatever the client requests."},
     {.name = "fetch.purgatory.purge.interval.requests", .type = kInt, .default_value = "1000",
      .standing = kIgnored,
-     .doc = "Tuning of a queue that this broker does not have."},
+     .doc = "Tunes a Kafka purgatory, which this broker does not have."},
     {.name = "inter.broker.listener.name", .type = kString,
      .doc = "Listener for connections between brokers; by default that of `security.inter.broker.protocol`."},
     {.name = "listener.security.protocol.map", .type = kString,
@@ -54,8 +54,8 @@ constexpr Setting kRows[] = {
      .scope = kClusterWide, .standing = kIgnored,
      .doc = "Threads that serve sockets. This broker uses `network.threads`."},
     {.name = "queued.max.request.bytes", .type = kLong, .unit = kBytes, .default_value = "-1",
-     .doc = "Memory for requests in progress. While it is used up, no more are read. -1 uses a share of the "
-            "memory."},
+     .doc = "Memory for requests in progress. When it is used up, the broker stops reading requests. -1 derives the "
+            "limit from the available memory."},
     {.name = "queued.max.requests", .type = kInt, .default_value = "500", .allowed = "[1,]",
      .standing = kIgnored,
      .doc = "Length of the request queue. This broker uses `queued.max.request.bytes`."},
@@ -78,7 +78,7 @@ constexpr Setting kRows[] = {
      .doc = "Receive buffer of a connection; -1 uses the system's default."},
     {.name = "socket.request.max.bytes", .type = kInt, .unit = kBytes, .default_value = "104857600",
      .allowed = "[1,]",
-     .doc = "Maximum size of a request. A larger one closes its connection."},
+     .doc = "Maximum size of a request. The broker closes a connection that sends a larger one."},
     {.name = "socket.send.buffer.bytes", .type = kInt, .unit = kBytes, .default_value = "102400", .standing = kUnbuilt,
      .doc = "Send buffer of a connection; -1 uses the system's default."},
     {.name = "telemetry.max.bytes", .type = kInt, .unit = kBytes, .default_value = "1048576",
@@ -90,9 +90,9 @@ constexpr Setting kSubscriptionRows[] = {
     {.name = "interval.ms", .type = kInt, .unit = kMilliseconds, .default_value = "300000",
      .doc = "How often clients push their metrics."},
     {.name = "match", .type = kList, .default_value = "",
-     .doc = "Patterns that a client must all match, such as `client_id=shop-.*`."},
+     .doc = "Patterns that select clients, such as `client_id=shop-.*`. A client must match all of them."},
     {.name = "metrics", .type = kList, .default_value = "",
-     .doc = "Prefixes of the names of the metrics that clients push, or `*` for all."},
+     .doc = "Name prefixes of the metrics that clients push, or `*` for all."},
 };
 // clang-format on
 

@@ -8,8 +8,8 @@ namespace {
 constexpr Setting kRows[] = {
     {.name = "config.providers", .type = kList, .default_value = "", .scope = kClusterWide,
      .only_at_start = true,
-     .doc = "Providers that resolve references such as ${file:/path:key} in the same file of properties. Kafka's "
-            "providers for files, directories and the environment work."},
+     .doc = "Providers that resolve references such as ${file:/path:key} in the same properties file. Kafka's "
+            "providers for files, directories and the environment are supported."},
     {.name = "follower.fetch.last.tiered.offset.enable", .type = kBoolean, .default_value = "false",
      .scope = kClusterWide, .standing = kIgnored,
      .doc = "Let a new follower start at the last offset in tiered storage."},
@@ -35,7 +35,7 @@ constexpr Setting kRows[] = {
      .doc = "Maximum wait for a read from tiered storage."},
     {.name = "remote.list.offsets.request.timeout.ms", .type = kLong, .unit = kMilliseconds,
      .default_value = "30000", .allowed = "[1,]", .scope = kClusterWide, .standing = kIgnored,
-     .doc = "Maximum wait for a search of offsets in tiered storage."},
+     .doc = "Maximum wait for an offset lookup in tiered storage."},
     {.name = "remote.log.index.file.cache.total.size.bytes", .type = kLong, .unit = kBytes,
      .default_value = "1073741824", .allowed = "[1,]", .scope = kClusterWide, .standing = kIgnored,
      .doc = "Disk space for cached index files of tiered storage."},
@@ -44,11 +44,11 @@ constexpr Setting kRows[] = {
      .doc = "Age at which a cached index file of tiered storage is dropped."},
     {.name = "remote.log.manager.copier.thread.pool.size", .type = kInt, .default_value = "10",
      .allowed = "[1,]", .scope = kClusterWide, .only_at_start = true,
-     .doc = "Number of objects that are sent to the archive at a time. Each takes up to 8 MiB of memory."},
+     .doc = "Number of objects that are uploaded to the archive at a time. Each takes up to 8 MiB of memory."},
     {.name = "remote.log.manager.copy.max.bytes.per.second", .type = kLong, .unit = kBytesPerSecond,
      .default_value = "9223372036854775807", .allowed = "[1,]", .scope = kClusterWide,
-     .doc = "Maximum rate at which a broker sends records to the archive. Lower rates than 1 MB per second are "
-            "not kept exactly."},
+     .doc = "Maximum rate at which a broker sends records to the archive. Limits below 1 MB per second are "
+            "approximate."},
     {.name = "remote.log.manager.copy.quota.window.num", .type = kInt, .default_value = "11",
      .allowed = "[1,]", .standing = kIgnored,
      .doc = "Number of samples for throttling copies to tiered storage."},
@@ -81,7 +81,7 @@ constexpr Setting kRows[] = {
      .doc = "Initial wait before tiered storage work is retried."},
     {.name = "remote.log.manager.task.retry.jitter", .type = kDouble, .default_value = "0.2",
      .allowed = "[0,0.5]", .standing = kInternal,
-     .doc = "Random share of the waits before tiered storage work is retried."},
+     .doc = "Random jitter, as a fraction of the wait before tiered storage work is retried."},
     {.name = "remote.log.manager.thread.pool.size", .type = kInt, .default_value = "2", .allowed = "[1,]",
      .standing = kIgnored,
      .doc = "Threads of the tiered storage work."},
@@ -102,7 +102,7 @@ constexpr Setting kRows[] = {
      .doc = "Listener that the class that keeps the metadata of tiered storage connects to."},
     {.name = "remote.log.reader.max.pending.tasks", .type = kInt, .default_value = "100", .allowed = "[1,]",
      .standing = kIgnored,
-     .doc = "Maximum number of reads from tiered storage that wait."},
+     .doc = "Maximum number of pending reads from tiered storage."},
     {.name = "remote.log.reader.threads", .type = kInt, .default_value = "10", .allowed = "[1,]",
      .scope = kClusterWide, .only_at_start = true,
      .doc = "Number of objects that are read from the archive at a time."},
@@ -115,8 +115,8 @@ constexpr Setting kRows[] = {
      .doc = "Prefix of the settings handed to the class that stores segments remotely."},
     {.name = "remote.log.storage.system.enable", .type = kBoolean, .default_value = "false",
      .standing = kIgnored,
-     .doc = "Has no effect: tiered storage is available if the archive has an object store. `true` without one "
-            "refuses the start."},
+     .doc = "Has no effect: tiered storage is available if the archive has an object store. If this is `true` and no "
+            "object store is configured, the broker does not start."},
 };
 // clang-format on
 

@@ -64,7 +64,7 @@ constexpr TopicSetting kRows[] = {
      .allowed = "[0,]", .synonyms = kDeleteRetentionMs,
      .doc = "How long tombstones and transaction markers stay after a compaction."},
     {.name = "errors.deadletterqueue.group.enable", .type = kBoolean, .default_value = "false",
-     .doc = "Allow share groups to write their dead letters to this topic."},
+     .doc = "Allow share groups to use this topic as their dead-letter topic."},
     {.name = "file.delete.delay.ms", .type = kLong, .unit = kMilliseconds, .default_value = "60000",
      .allowed = "[0,]", .synonyms = kFileDeleteDelayMs,
      .doc = "Delay between the removal of a segment from the log and the deletion of its files."},
@@ -109,10 +109,10 @@ constexpr TopicSetting kRows[] = {
      .doc = "How far a record's timestamp may be behind the broker's clock."},
     {.name = "message.timestamp.type", .type = kString, .default_value = "CreateTime",
      .allowed = "CreateTime|LogAppendTime", .synonyms = kMessageTimestampType,
-     .doc = "Whether records keep the timestamp of the producer or get that of the append."},
+     .doc = "Whether records keep the producer's timestamp or get the time at which the broker appends them."},
     {.name = "min.cleanable.dirty.ratio", .type = kDouble, .default_value = "0.5", .allowed = "[0,1]",
      .synonyms = kMinCleanableDirtyRatio,
-     .doc = "Share of uncompacted bytes from which the log is compacted."},
+     .doc = "Minimum fraction of uncompacted bytes at which the log is compacted."},
     {.name = "min.compaction.lag.ms", .type = kLong, .unit = kMilliseconds, .default_value = "0",
      .allowed = "[0,]", .synonyms = kMinCompactionLagMs,
      .doc = "Minimum time that a record stays uncompacted."},
@@ -123,7 +123,7 @@ constexpr TopicSetting kRows[] = {
      .doc = "Has no effect: the files of this broker grow as records arrive."},
     {.name = "remote.copy.lag.bytes", .type = kLong, .unit = kBytes, .default_value = "-1", .allowed = "[-1,]",
      .synonyms = kRemoteCopyLagBytes,
-     .doc = "Has no effect: the archive is a backup too, so uploads are not put off."},
+     .doc = "Has no effect: the archive is also a backup, so uploads are not delayed."},
     {.name = "remote.copy.lag.ms", .type = kLong, .unit = kMilliseconds, .default_value = "0", .allowed = "[-1,]",
      .synonyms = kRemoteCopyLagMs,
      .doc = "Has no effect, like `remote.copy.lag.bytes`."},
@@ -143,14 +143,15 @@ constexpr TopicSetting kRows[] = {
      .listed = false, .doc = "Like `schema.validation.value`, for keys and the subject TOPIC-key."},
     {.name = "schema.validation.value", .type = kString, .default_value = "none", .allowed = "none|registered|subject",
      .listed = false,
-     .doc = "Refuses values that do not name a `registered` schema, or one of the `subject` TOPIC-value. Null passes. "
-            "Only Tributary has it, and only brokers with `schema.registry.listen` check it."},
+     .doc = "Validates the schema ID of each value. `registered` requires a registered schema, and `subject` "
+            "requires a schema of the subject TOPIC-value. Null values are accepted. This setting is specific to "
+            "Tributary, and only brokers with `schema.registry.listen` enforce it."},
     {.name = "segment.bytes", .type = kInt, .unit = kBytes, .default_value = "1073741824",
      .allowed = "[1048576,]", .synonyms = kSegmentBytes,
      .doc = "Maximum size of a segment."},
     {.name = "segment.index.bytes", .type = kInt, .unit = kBytes, .default_value = "10485760",
      .allowed = "[4,]", .synonyms = kSegmentIndexBytes,
-     .doc = "Maximum size of an offset index. A full index ends its segment."},
+     .doc = "Maximum size of an offset index. When the index is full, a new segment starts."},
     {.name = "segment.jitter.ms", .type = kLong, .unit = kMilliseconds, .default_value = "0",
      .allowed = "[0,]", .synonyms = kSegmentJitterMs,
      .doc = "Maximum random time by which a new segment starts earlier, so that not all start at once."},
@@ -159,7 +160,7 @@ constexpr TopicSetting kRows[] = {
      .doc = "Age at which a new segment starts, even if the old one is not full."},
     {.name = "unclean.leader.election.enable", .type = kBoolean, .default_value = "false",
      .synonyms = kUncleanLeaderElectionEnable,
-     .doc = "Allow a replica that is not in sync to lead if no other can. This loses records."},
+     .doc = "Allow a replica outside the ISR to become leader if no in-sync replica is available. This loses records."},
 };
 // clang-format on
 

@@ -50,7 +50,8 @@ std::optional<std::string> dynamic_update_warning(std::string_view name, std::st
   const Setting* setting = find_setting(name);
   if (!setting || !setting->only_at_start) return no_effect_warning(name, value);
   return fmt::format(
-      "brokers read {} only from their files, when they start; set it there and restart the brokers", name);
+      "brokers read {} only from their configuration file, at startup; set it there and restart the brokers",
+      name);
 }
 
 }  // namespace tributary::config

@@ -229,7 +229,8 @@ bool is_dynamic_store_setting(std::string_view name) {
 std::optional<std::string> check_dynamic_update(std::string_view name, bool cluster_default) {
   if (name.starts_with(kCredentialsPrefix))
     return fmt::format(
-        "Cannot update these configs dynamically: [{}]. Credentials belong in the brokers' files.", name);
+        "Cannot update these configs dynamically: [{}]. Set credentials in the brokers' configuration files.",
+        name);
   const auto base = listener_override_base(name);
   const Setting* setting = find_setting(base.empty() ? name : base);
   if (!setting) return std::nullopt;
@@ -241,16 +242,14 @@ std::optional<std::string> check_dynamic_update(std::string_view name, bool clus
         name);
   if (setting->name.starts_with("ssl.") && !is_dynamic_store_setting(name))
     return fmt::format(
-        "Cannot update these configs dynamically: [{}]. Only a listener's key store and trust store change "
-        "at "
-        "run time; set this in the broker's file and restart it.",
+        "Cannot update these configs dynamically: [{}]. Only a listener's key store and trust store can "
+        "change at run time; set this in the configuration file and restart the broker.",
         name);
   if (setting->standing != Standing::kIgnored &&
       (is_for_logins(setting->name) || setting->name.starts_with("sasl.")))
     return fmt::format(
-        "Cannot update these configs dynamically: [{}]. Set this in the broker's file. SIGHUP applies new "
-        "login "
-        "modules and PLAIN users; the other settings need a restart.",
+        "Cannot update these configs dynamically: [{}]. Set this in the broker's configuration file. SIGHUP "
+        "applies new login modules and PLAIN users; the other settings need a restart.",
         name);
   if (cluster_default && setting->scope != Scope::kClusterWide)
     return fmt::format(

@@ -29,15 +29,18 @@ std::string_view fault_of_topic_name(const std::string& name) {
   static const RE2 kLegal("[A-Za-z0-9._-]{1,249}");
   static const RE2 kInternal("__(consumer_offsets|transaction_state|share_group_state|cluster_metadata)");
   if (!RE2::FullMatch(name, kLegal) || name == "." || name == "..")
-    return "a topic's name has 1 to 249 ASCII letters, digits, '.', '_' and '-', and is not . or ..";
-  return RE2::FullMatch(name, kInternal) ? "the brokers create this topic themselves" : "";
+    return "a topic name must have 1 to 249 ASCII letters, digits, '.', '_' and '-', and must not be . or ..";
+  return RE2::FullMatch(name, kInternal) ? "this is an internal topic, which the brokers create themselves"
+                                         : "";
 }
 
 std::string_view fault_of_user_name(const std::string& name) {
   static const RE2 kLegal("[ -~]{1,255}");
-  if (!RE2::FullMatch(name, kLegal)) return "a user's name has 1 to 255 ASCII characters";
-  if (name.starts_with("User:")) return "write the user's name without User:";
-  return name == "*" || name == "ANONYMOUS" ? "in rules, this name stands for other clients too" : "";
+  if (!RE2::FullMatch(name, kLegal)) return "a user name must have 1 to 255 ASCII characters";
+  if (name.starts_with("User:")) return "write the user name without User:";
+  return name == "*" || name == "ANONYMOUS"
+             ? "this name is reserved, because in ACLs it also matches other clients"
+             : "";
 }
 
 class DeclarationReader {
@@ -171,7 +174,7 @@ class DeclarationReader {
   Result<std::string> password(const YamlNode& node, bool is_file) const {
     const Surroundings all_set{nullptr, [](const std::string& name) { return std::optional(name); }};
     if (node.kind != NodeKind::kScalar || !substitute(node.text, all_set))
-      return fail(Errc::kInvalidArgument, "put the password in quotes, and write $${ for a plain ${");
+      return fail(Errc::kInvalidArgument, "put the password in quotes, and write $${ for a literal ${");
     TRIBUTARY_ASSIGN(std::string secret, substitute(node.text, surroundings_));
     if (is_file) {
       TRIBUTARY_ASSIGN(secret, read_text(secret, surroundings_));
@@ -230,7 +233,7 @@ class DeclarationReader {
     const YamlNode* host = fields["host"];
     rule.host = security::address_text(host ? text(*host).value_or("*") : "*").value_or("");
     if (rule.host.empty())
-      error(host->position, "expected an IP address or a network; rules know no host names");
+      error(host->position, "expected an IP address or a network; ACLs do not support host names");
     return rule;
   }
 
@@ -241,7 +244,7 @@ class DeclarationReader {
     if (!fields["principal"] || !fields["operations"] || std::ranges::count_if(kRuleResources, is_named) != 1)
       return error(
           node.position,
-          "a rule needs principal, operations, and one of topic, group, transactional.id and cluster");
+          "an ACL needs principal, operations, and one of topic, group, transactional.id and cluster");
     const auto& [key, type] = *std::ranges::find_if(kRuleResources, is_named);
     const YamlNode& resource = *fields[key];
     security::Rule rule = common_part(fields, type);
@@ -255,8 +258,7 @@ class DeclarationReader {
     const auto granted = operations(*fields["operations"], type);
     for (const std::string& one : names) {
       if (one.empty() || (one.ends_with('*') && (is_prefix || one != "*")))
-        error(resource.position,
-              "expected a name, '*' for all, or the start of names with pattern: prefixed");
+        error(resource.position, "expected a name, '*' for all, or a prefix together with pattern: prefixed");
       rule.resource_name = one;
       for (const auto operation : granted) {
         rule.operation = operation;
@@ -269,7 +271,7 @@ class DeclarationReader {
     auto found = node ? text(*node) : std::nullopt;
     if (found && (found->empty() || *found == "*" || found->starts_with("User:")))
       error(node->position,
-            fmt::format("expected a name without User:, or '{}' for each one", kDefaultEntity));
+            fmt::format("expected a name without User:, or '{}' for the default quota", kDefaultEntity));
     if (found == kDefaultEntity) found->clear();
     return found;
   }
@@ -326,7 +328,7 @@ void check_declarations(Collector& collector) {
     if (!user.password) collector.error(user.where, user.password.error().message);
   if (!all.rules.empty() && collector.values().get_string("authorizer.class.name").empty())
     collector.error(all.rules.begin()->second,
-                    "nothing would enforce these rules; set authorizer.class.name: "
+                    "these ACLs would not be enforced; set authorizer.class.name: "
                     "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
 }
 

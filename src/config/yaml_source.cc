@@ -41,8 +41,9 @@ class YamlLoader {
       walk(root, "");
     } else if (root.kind != YamlNode::Kind::kNull) {
       const bool is_properties = root.text.find('=') != std::string::npos;
-      error(root.position, fmt::format("expected settings as \"name: value\"{}",
-                                       is_properties ? "; give a file with name=value to --properties" : ""));
+      error(root.position,
+            fmt::format("expected settings as \"name: value\"{}",
+                        is_properties ? "; use --properties for a file with name=value lines" : ""));
     }
     keep_protocols();
   }
@@ -67,7 +68,8 @@ class YamlLoader {
       const auto& [key, position] = map.keys[i];
       if (key.empty()) continue;  // already reported as an error
       if (i > 0 && is_rest_of_secret(map, i, prefix))
-        return error(position, "a comma ends the secret before this place; put the secret in quotes");
+        return error(position,
+                     "an unquoted comma ends the secret before this position; put the secret in quotes");
       const auto [first, fresh] = seen.emplace(key, position);
       if (!fresh) {
         error(position, fmt::format("duplicate key \"{}\", first at line {}", key, first->second.line));

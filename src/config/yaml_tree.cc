@@ -96,7 +96,7 @@ class Builder : public YAML::EventHandler {
       return {{exception.mark.line + 1, 1}, "the line is indented with a tab; use spaces"};
     if (spans_lines_)
       return {position_of(last_scalar_),
-              fmt::format("this quoted text ends at line {} only; is a closing quote missing?",
+              fmt::format("this quoted text does not end until line {}; is a closing quote missing?",
                           exception.mark.line + 1)};
     if (exception.msg == YAML::ErrorMsg::MAP_VALUE)
       return {position_of(exception.mark),

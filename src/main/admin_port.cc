@@ -187,7 +187,8 @@ Status AdminPort::start(const config::Values& values) {
   }
   if (first->access.logins().empty() && first->access.anonymous_role() == admin::Role::kNone)
     spdlog::info(
-        "admin port: only the probes answer, because admin.users.view and admin.users.operate name no user");
+        "admin port: only the health probes are available, because admin.users.view and admin.users.operate "
+        "list no users");
   TRIBUTARY_ASSIGN(const auto tls, tls_of_admin_port(values));
   if (tls) broker_.watch_certificates(tls);
   if (!for_schemas.empty()) {
@@ -224,10 +225,14 @@ void AdminPort::stop() {
 
 void AdminPort::reload(const config::Values& values) {
   auto next = read_logins(values);
-  if (!next) return spdlog::error("admin port: the users stay as they were: {}", next.error().message);
+  if (!next)
+    return spdlog::error("admin port: cannot reload the users, so the previous ones remain in effect: {}",
+                         next.error().message);
   const Lock lock(mutex_);
   if (logins_ && logins_->access.anonymous_role() < (*next)->access.anonymous_role())
-    spdlog::warn("admin port: from now on it allows more without a login; see admin.anonymous.role");
+    spdlog::warn(
+        "admin port: unauthenticated clients now have more permissions than before; see "
+        "admin.anonymous.role");
   logins_ = std::move(*next);
 }
 
@@ -251,7 +256,7 @@ admin::Verdict AdminPort::noted(admin::Verdict verdict, const admin::HttpRequest
 admin::HttpResponse AdminPort::sign_on(const admin::HttpRequest& request) {
   const auto now = logins();
   if (!now->sign_on)
-    return {.status = 404, .body = "this node has no single sign-on; see admin.oidc.issuer\n"};
+    return {.status = 404, .body = "single sign-on is not configured on this node; see admin.oidc.issuer\n"};
   web::SingleSignOn::Outcome outcome = now->sign_on->answer(request, stops_);
   if (!outcome.event.empty()) audit(outcome.event);
   if (!outcome.failure.empty()) {

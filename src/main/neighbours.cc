@@ -24,7 +24,9 @@ Result<std::string> ask(const config::HttpQuestion& question) {
     const Error refusal{Errc::kNotFound, fmt::format("{} answered {}", question.url, answer.status)};
     const bool is_updated = answer.status == 410;
     if (is_updated && !std::exchange(has_told, true))
-      std::fputs(fmt::format("{}; waiting for the end of its update\n", refusal.message).c_str(), stderr);
+      std::fputs(
+          fmt::format("{}; waiting for the metadata service to finish updating\n", refusal.message).c_str(),
+          stderr);
     const bool passes = is_updated || http::is_passing_status(answer.status);
     if (!passes || !(is_updated ? of_updates : of_faults).wait_after(refusal)) return tl::unexpected(refusal);
   }

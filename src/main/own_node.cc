@@ -9,7 +9,7 @@ Result<client::ClusterOptions> own_cluster(const broker::Broker& broker) {
   if (broker.state() != broker::BrokerState::kServing)
     return fail(Errc::kBusy, "the broker is not ready yet");
   if (broker.bootstrap().empty())
-    return fail(Errc::kUnsupported, "this node is only a controller; ask a broker");
+    return fail(Errc::kUnsupported, "this node is a dedicated controller; send the request to a broker");
   TRIBUTARY_ASSIGN(auto bootstrap, client::parse_addresses(broker.bootstrap()));
   return client::ClusterOptions{.bootstrap = std::move(bootstrap),
                                 .timeout = std::chrono::seconds(30),

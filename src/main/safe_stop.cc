@@ -15,13 +15,13 @@ constexpr std::chrono::seconds kLongestOutOfReach{20};
 // In both functions the new intent appears before the old one goes: a broker that shows none means to stay.
 void show_claim(broker::Broker& broker) {
   broker.raise_warning(ops::kStopsNext,
-                       "this broker was told to stop, and does so if the others can take over");
+                       "this broker was asked to stop, and will stop if the other brokers can take over");
   broker.clear_warning(ops::kWaitsToStop);
 }
 
 void show_wait(broker::Broker& broker, const std::string& reason, std::chrono::seconds left) {
   broker.raise_warning(ops::kWaitsToStop,
-                       fmt::format("this broker was told to stop, but serves on for up to {} s "
+                       fmt::format("this broker was asked to stop, but keeps serving for up to {} s "
                                    "(safe.shutdown.timeout.ms): {}; see: tributary broker can-stop {}",
                                    left.count(), reason, raw(broker.node_id())));
   broker.clear_warning(ops::kStopsNext);
@@ -44,10 +44,11 @@ void wait_for_safe_stop(broker::Broker& broker, std::chrono::milliseconds timeou
     const auto now = std::chrono::steady_clock::now();
     if (turn.reaches_itself && broker.alive()) reached = now;
     if (now - reached > kLongestOutOfReach)
-      return spdlog::error("this broker waits no longer: {}", turn.reason);
+      return spdlog::error("this broker is stopping without waiting any longer: {}", turn.reason);
     const auto left = std::chrono::ceil<std::chrono::seconds>(end - now);
     if (left.count() <= 0) {
-      spdlog::error("safe.shutdown.timeout.ms has passed, so this broker stops although clients may need it");
+      spdlog::error(
+          "safe.shutdown.timeout.ms has expired, so this broker stops although clients may need it");
       return show_claim(broker);
     }
     if (turn.step == Step::kClaim)
@@ -62,7 +63,8 @@ void end_if_hung(const broker::Broker& broker) {
   while (!broker.alive()) {
     if (std::chrono::steady_clock::now() < end) continue;
     spdlog::critical(
-        "a network thread hangs, so this broker ends without closing its logs; the next start recovers them");
+        "a network thread is unresponsive, so this broker exits without closing its logs; they will be "
+        "recovered at the next start");
     std::_Exit(1);
   }
 }

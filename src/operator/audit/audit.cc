@@ -70,7 +70,7 @@ void store_summary(Job& job, const Scope& scope, const std::vector<Finding>& fin
           .metadata(std::vector<std::string>{})
           .and_then([&](const client::Metadata& found) -> Result<bool> {
             if (found.cluster_id != job.target->id)
-              return fail(Errc::kExists, "another cluster is at its address");
+              return fail(Errc::kExists, "a different cluster is running at its address");
             const ops::ConfigChange change{ops::ConfigOperation::kSet, ops::audit_key(job.source->name),
                                            json_text(summary)};
             return ops::change_records(session, job.source->name, {change});

@@ -45,7 +45,8 @@ void Copy::check_late_start() {
   if (own == nullptr || own->late_ms == 0 || route_.accounts.waiver.covers(own->late_ms)) return;
   const Range early = reach().within({0, std::min(began_, own->start_of(static_cast<size_t>(id_.second)))});
   if (early.empty()) return;
-  report(Kind::kMissing, Stage::kLink, early, "the source deleted them before the link first saw the topic");
+  report(Kind::kMissing, Stage::kLink, early,
+         "the source deleted these records before the link first saw the topic");
   note_missed(early);
 }
 
@@ -118,7 +119,8 @@ Status Copy::check_source_is_the_same() {
   Ledger ledger(last);
   TRIBUTARY_TRY(compare(ledger));
   return ledger.has_debts()
-             ? fail(Errc::kBusy, "the source has other records than the link has read; --deep names them")
+             ? fail(Errc::kBusy,
+                    "the source's records differ from those that the link has read; --deep lists them")
              : Status{};
 }
 
@@ -135,12 +137,13 @@ void Copy::check_rest() {
   }
   const Range gone = flow_.archive ? Range{} : rest.within({0, log_.start});
   if (!gone.empty()) {
-    report(Kind::kMissing, Stage::kLink, gone, "the source has deleted them, and the link has not read them");
+    report(Kind::kMissing, Stage::kLink, gone,
+           "the source has deleted these records, and the link has not read them");
     note_missed(gone);
   }
   const Range waiting{gone.empty() ? rest.from : gone.until, rest.until};
   if (gone.empty() || !waiting.empty())
-    report(Kind::kUnchecked, Stage::kLink, waiting, "the link stands still; " + standstill());
+    report(Kind::kUnchecked, Stage::kLink, waiting, "the link is stalled; " + standstill());
 }
 
 // Retention deletes no record that is younger than it. A mirror also follows the start of its source, which
@@ -189,7 +192,7 @@ Status Copy::check_passed() {
     Finding rest = finding_of(Debt::kDeleted, subject_, {});
     if (flow_.mode == link::FlowMode::kGather) {
       rest.kind = Kind::kUnchecked;
-      rest.reason += "; --deep names the records";
+      rest.reason += "; --deep lists the records";
     }
     for (const Range& part : without(deleted, read_again_)) TRIBUTARY_TRY(examine(part, owe, rest));
     return {};

@@ -122,8 +122,8 @@ Status GatheredCopy::check_missed(const Stream& stream) {
   if (stream.shared == 0 && route_.scope.from) return {};
   if (stream.last.kept_before < 0 && flow_.lost == link::Lost::kGap && reach().from < log_.start)
     report(Kind::kUnchecked, Stage::kLink, {reach().from, log_.start},
-           "the link may skip deleted records, and brokers of this version do not note them; upgrade the "
-           "target");
+           "the link may skip deleted records, and brokers of this version do not record the gaps; upgrade "
+           "the target");
   std::vector<Range> missed = as_ranges(stream.last.omitted.missed);
   for (size_t known = missed.size(); known >= kRangesInPosition && missed.front().from > reach().from;) {
     TRIBUTARY_ASSIGN(const auto crossing,
@@ -142,7 +142,7 @@ Status GatheredCopy::check_missed(const Stream& stream) {
   for (const Range& range : missed) {
     for (const Range& part : without(range.within(wanted), as_ranges(stream.last.omitted.repeated))) {
       route_.audit.findings.push_back({Kind::kMissing, Stage::kLink, subject, part,
-                                       "the source deleted them before the link could read them"});
+                                       "the source deleted these records before the link could read them"});
       note_missed(part);
     }
   }
@@ -154,7 +154,7 @@ Status GatheredCopy::check_repeated(const Stream& stream) {
   const std::vector<Range> repeated = as_ranges(stream.last.omitted.repeated);
   read_again_.insert(read_again_.end(), repeated.begin(), repeated.end());
   if (route_.scope.is_deep) return {};
-  const char* const unsure = "the link has read them twice; --deep names the records that are doubled";
+  const char* const unsure = "the link has read these offsets twice; --deep lists the duplicated records";
   for (const Stream& other : streams_) {
     const Range both = stream.read().within(other.read()).within(log_.span);
     const bool may_overlap = other.log != stream.log || other.last.rewind != stream.last.rewind;
@@ -175,7 +175,8 @@ Status GatheredCopy::check_repeated(const Stream& stream) {
     const bool is_short = stream.log->range().size() <= kQuickOffsets;
     const auto compare_records = [this](Ledger& ledger) { return compare(ledger); };
     const Finding rest{is_plain ? Kind::kDoubled : Kind::kUnchecked, Stage::kLink, subject_,
-                       range.within(held), is_plain ? "the link has read them twice after a rewind" : unsure};
+                       range.within(held),
+                       is_plain ? "the link has read these records twice after a rewind" : unsure};
     if (is_short) TRIBUTARY_TRY(examine(range.within(held), compare_records, rest));
     if (!is_short) route_.audit.findings.push_back(rest);
   }

@@ -141,7 +141,7 @@ Status check_gone_partition(Route& route, const GoneTopic& gone, const Subject& 
   // The audit of a topic with the same name reports these.
   if (last && route.source.topic(subject.topic) == nullptr) {
     for (const auto& [from, until] : last->omitted.missed)
-      report({from, until}, "the source deleted them before the link could read them");
+      report({from, until}, "the source deleted these records before the link could read them");
   }
   if (last && gone.owed.flow->end == last->done_until) return {};
   const Offset start = std::max<Offset>(gone.generation.start_of(static_cast<size_t>(subject.partition)), 0);
@@ -152,24 +152,21 @@ Status check_gone_partition(Route& route, const GoneTopic& gone, const Subject& 
     read = std::max(read, mirrored);
   }
   if (gone.generation.late_ms > 0 && !route.accounts.waiver.covers(gone.generation.late_ms))
-    report({0, start}, "the source deleted them before the link first saw the topic");
+    report({0, start}, "the source deleted these records before the link first saw the topic");
   std::optional<Offset> end;
   if (route.source_has_archive) {
     TRIBUTARY_ASSIGN(end, archived_end(route.source, subject));
   }
   const std::string way_out =
-      fmt::format("'tributary link waive {}' in {} accepts that", subject.link, subject.target);
+      fmt::format("to accept the loss, run 'tributary link waive {}' in {}", subject.link, subject.target);
   if (!end)
-    return fail(
-        Errc::kNotFound,
-        fmt::format("the source has deleted the topic with the id {}, and no archive tells whether it "
-                    "had records from offset {} on; {}",
-                    subject.topic_id.to_string(), read, way_out));
-  report({read, *end},
-         fmt::format("the source deleted the topic before the link had read them. 'tributary restore "
-                     "{} --topic-id {} --into NAME' in {} brings them back, but a flow that selects NAME "
-                     "copies its earlier records again; {}",
-                     subject.topic, subject.topic_id.to_string(), subject.cluster, way_out));
+    return fail(Errc::kNotFound, fmt::format("the source has deleted the topic with the ID {}, and no "
+                                             "archive shows whether it had records from offset {} on; {}",
+                                             subject.topic_id.to_string(), read, way_out));
+  report({read, *end}, fmt::format("the source deleted the topic before the link had read these records. "
+                                   "'tributary restore {} --topic-id {} --into NAME' in {} restores them, "
+                                   "but a flow that selects NAME copies its earlier records again; {}",
+                                   subject.topic, subject.topic_id.to_string(), subject.cluster, way_out));
   return {};
 }
 

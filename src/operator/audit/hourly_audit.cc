@@ -98,9 +98,9 @@ Result<bool> FilesOfPartition::compare(Range range, bool counts) {
   for (const Offset offset : cut_rows) {
     if (!ledger.is_seen(offset)) ledger.see(offset);
   }
-  std::ranges::move(
-      ledger.findings(subject_, Stage::kHourly, "the hourly files have more than one row for each"),
-      std::back_inserter(place_.audit.findings));
+  std::ranges::move(ledger.findings(subject_, Stage::kHourly,
+                                    "the hourly files have more than one row for each of these records"),
+                    std::back_inserter(place_.audit.findings));
   for (Tally& tally : tallies_) {
     if (counts) ledger.add_to(tally);
   }
@@ -128,7 +128,7 @@ Status FilesOfPartition::examine(Range range, bool is_overlap) {
     place_.audit.findings.push_back(finding_of(Debt::kNoRow, subject_, rest));
   } else {
     place_.report(Kind::kUnchecked, subject_, rest,
-                  "the names of the files do not fit these offsets; --deep names the records");
+                  "the file names do not match these offsets; --deep lists the records");
   }
   return {};
 }
@@ -183,7 +183,7 @@ Status FilesOfPartition::check_notes(size_t first_finding) {
       TRIBUTARY_TRY(compare(first, false));
       if (first != range)
         place_.report(Kind::kUnchecked, subject_, {first.until, range.until},
-                      "a file with rows of these offsets is gone; --deep names the records");
+                      "a file with rows for these offsets is missing; --deep lists the records");
     }
   }
   return {};
@@ -198,10 +198,12 @@ void FilesOfPartition::check_rest() {
   const TimestampMs complete = lag == status.topics.end() ? 0 : lag->hourly_complete.value_or(0);
   const bool is_overdue = complete > 0 && place_.side.session().now() - complete > kOverdueMs;
   if (status.faults.empty() && !is_overdue) return;
-  place_.report(Kind::kUnchecked, subject_, rest,
-                status.faults.empty()
-                    ? std::string("their files are overdue; see 'tributary archive status'")
-                    : "they have no files yet, and the archive reports: " + status.faults.front().reason);
+  place_.report(
+      Kind::kUnchecked, subject_, rest,
+      status.faults.empty()
+          ? std::string("the hourly files for these records are overdue; see 'tributary archive status'")
+          : "these records have no hourly files yet, and the archive reports: " +
+                status.faults.front().reason);
 }
 
 void FilesOfPartition::check() {
@@ -239,7 +241,8 @@ Result<std::map<int32_t, std::vector<HourlyFile>>> sort_files(HourlyPlace& place
     if (is_stranger && !scope.is_deep && ++strangers > kMostStrangers)
       return fail(
           Errc::kTooLarge,
-          fmt::format("{} and many other files are not named as brokers name them; use --deep", file.key));
+          fmt::format("{} and many other files do not follow the naming scheme of hourly files; use --deep",
+                      file.key));
     FileContent content{"", {{file.partition, file.offsets}}};
     if (is_stranger || (scope.is_deep && is_in_span)) {
       TRIBUTARY_ASSIGN(content, read_hourly_file(place.side, file, {}, [](Offset, TimestampMs) {}));
@@ -258,7 +261,7 @@ Result<std::map<int32_t, std::vector<HourlyFile>>> sort_files(HourlyPlace& place
 Status check_topic(HourlyPlace& place, Subject subject, const Logs& logs) {
   std::map<int32_t, Filed> filed;
   const client::TopicInfo* topic = place.side.topic(subject.topic);
-  if (topic == nullptr) return fail(Errc::kNotFound, "the cluster does not show the topic");
+  if (topic == nullptr) return fail(Errc::kNotFound, "the cluster does not list the topic");
   subject.topic_id = topic->id;
   for (const client::PartitionInfo& partition : topic->partitions) {
     const reports::Address address{subject.cluster_id, topic->name, topic->id, partition.index};
@@ -299,9 +302,10 @@ Status check_cluster(HourlyPlace& place, Subject subject) {
   place.side.cut_into_hours(logs, place.scope, place.zone);
   for (const std::string& topic : topics) {
     subject.topic = subject.into = topic;
-    const Status checked = answer->is_in_bucket
-                               ? check_topic(place, subject, logs)
-                               : fail(Errc::kUnsupported, "its files are in HDFS, which brokers do not read");
+    const Status checked =
+        answer->is_in_bucket
+            ? check_topic(place, subject, logs)
+            : fail(Errc::kUnsupported, "the topic's hourly files are in HDFS, which brokers do not read");
     if (!checked) place.report(Kind::kUnchecked, subject, {}, checked.error().message);
   }
   return {};

@@ -54,7 +54,7 @@ std::vector<Finding> Ledger::findings(const Subject& subject, Stage stage, const
                      stage,
                      subject,
                      {offset, window_.until},
-                     "there are too many findings to name them; verify a shorter span"});
+                     "there are too many findings to list; verify a shorter time range"});
       break;
     }
     if (!goes_on)
@@ -73,16 +73,17 @@ Finding finding_of(Debt debt, const Subject& subject, Range offsets) {
   TRIBUTARY_ASSERT(debt != Debt::kNone);
   switch (debt) {
     case Debt::kNotKept:
-      return missing(Stage::kLink, "the link has passed these records without copying them");
+      return missing(Stage::kLink, "the link has skipped these records without copying them");
     case Debt::kNotCopied:
       return missing(Stage::kLink, "the mirror was promoted without these records");
     case Debt::kDiffers:
-      return missing(Stage::kCentre, "the target has other records in their place");
+      return missing(Stage::kCentre, "the target has different records in their place");
     case Debt::kDeleted:
-      return missing(Stage::kCentre, "the target's log begins behind them, but not because of its retention");
+      return missing(Stage::kCentre,
+                     "the target's log starts after these records, but retention did not delete them");
     case Debt::kReplaced:
       return {Kind::kUnchecked, Stage::kLink, subject, offsets,
-              "the source has replaced these records since the link has read them; verify again"};
+              "the source has replaced these records since the link read them; verify again"};
     case Debt::kNoRow:
       return missing(Stage::kHourly, "no hourly file has rows for these records");
     default:

@@ -84,8 +84,9 @@ class LeftoverReader {
     if (status.state == "running") return {};
     return fail(
         Errc::kBusy,
-        fmt::format("its link is {}, so it may have more of them; see 'tributary link describe {}' there",
-                    status.state, status.name));
+        fmt::format(
+            "its link is {}, so it may have more of the lost records; see 'tributary link describe {}' there",
+            status.state, status.name));
   }
 
   int64_t count() const { return std::ssize(taken_); }
@@ -166,11 +167,11 @@ class LeftoverReader {
       const auto unrestored = first_unrestored(key);
       if (!unrestored || (*unrestored >= last.next && last.omitted.forks.empty())) continue;
       if (!last.omitted.forks.empty() && last.omitted.forks.front().number > 1)
-        lost_.session().report.note(fmt::format(
-            "{} partition {} has lost records {} times, and {} remembers only the last {}; what it has from "
-            "before those is not listed",
-            key.topic, key.partition, last.omitted.forks.back().number, target.place().name,
-            last.omitted.forks.size()));
+        lost_.session().report.note(
+            fmt::format("{} partition {} has lost records {} times, and {} remembers only the last {}; "
+                        "records from earlier losses are not listed",
+                        key.topic, key.partition, last.omitted.forks.back().number, target.place().name,
+                        last.omitted.forks.size()));
       GatheredStream stream{last, *unrestored, {lost_, {key.topic, key.partition}}};
       // The positions ascend only up to the first fork.
       const Offset first = std::min(*unrestored, stream.abandoned_after(nullptr));

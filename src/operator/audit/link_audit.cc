@@ -99,7 +99,7 @@ std::string LinkAudit::why_it_waits(const OwedTopic& chosen) const {
         route_.target.topic(into) == nullptr)
       return {};
     return fmt::format(
-        "{0} in {1} and {2} in {3} are mirrors of each other, so both stand still. Make the one with more "
+        "{0} in {1} and {2} in {3} are mirrors of each other, so both are stalled. Make the one with more "
         "records writable: 'tributary link failover {3} --topic {0}' in {1}, or 'tributary link failover {1} "
         "--topic {2}' in {3}",
         into, target.name, chosen.topic, source.name);
@@ -111,9 +111,8 @@ std::string LinkAudit::why_it_waits(const OwedTopic& chosen) const {
   const auto back = source.links.find(target.name);
   if (!has_returned || (back != source.links.end() && back->second.contains(record.topic))) return {};
   return fmt::format(
-      "the topic is in a failback, so {} gets none of its new records. The flow goes on after 'tributary "
-      "link "
-      "promote {} --topic {}' in {}",
+      "the topic is in a failback, so {} gets none of its new records. The flow continues after 'tributary "
+      "link promote {} --topic {}' in {}",
       chosen.into, record.link, chosen.topic, source.name);
 }
 
@@ -123,7 +122,7 @@ void LinkAudit::add_copies(const OwedTopic& chosen, const Logs& logs) {
   const client::TopicInfo& topic = *route_.source.topic(chosen.topic);
   Subject subject = subject_of(chosen);
   into_.insert(subject.into);
-  if (topic.partitions.empty()) leave_unchecked(subject, "the source does not tell its partitions");
+  if (topic.partitions.empty()) leave_unchecked(subject, "the source does not report the topic's partitions");
   for (const client::PartitionInfo& partition : topic.partitions) {
     if (!flow.partitions.empty() && std::ranges::count(flow.partitions, partition.index) == 0) continue;
     subject.partition = partition.index;

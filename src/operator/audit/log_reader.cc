@@ -8,7 +8,7 @@ namespace tributary::audit {
 Status BatchReader::fetch() {
   constexpr uint64_t kLeastBytes = 32 << 10, kMostBytes = 4 << 20;
   range_.leader = side_.leader(range_.partition);
-  if (range_.leader < 0) return fail(Errc::kIo, "it has no leader");
+  if (range_.leader < 0) return fail(Errc::kIo, "the partition has no leader");
   rest_ = {};
   const auto most = static_cast<int32_t>(std::clamp(bytes_, kLeastBytes, kMostBytes));
   const auto ask = [&] {
@@ -18,7 +18,8 @@ Status BatchReader::fetch() {
   const auto& data = (*answer_)->responses.front().partitions.front();
   if (data.error_code == wire::ErrorCode::kOffsetOutOfRange) {
     TRIBUTARY_ASSIGN(const Offset start, side_.look_up(range_.partition, ops::kEarliest));
-    if (start <= range_.from) return fail(Errc::kOutOfRange, "the log was cut, or its archive has a gap");
+    if (start <= range_.from)
+      return fail(Errc::kOutOfRange, "the log was truncated, or its archive has a gap");
     range_.from = log_start_ = start;
     return {};
   }
@@ -28,7 +29,7 @@ Status BatchReader::fetch() {
   }
   aborted_ = link::AbortedRecords(data);
   rest_ = data.records.value_or(ByteView{});
-  return needs_fetch() ? fail(Errc::kIo, "no records came in time") : Status{};
+  return needs_fetch() ? fail(Errc::kIo, "timed out waiting for records") : Status{};
 }
 
 Result<std::optional<wire::BatchView>> BatchReader::next() {

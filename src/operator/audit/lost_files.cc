@@ -55,7 +55,7 @@ Result<std::vector<HourlyFile>> Rewriter::remake(const Subject& subject, Offset 
   for (const auto& [key] : answer.items) {
     auto file = parse_hourly_file(
         std::string_view(key).substr(std::min(key.size(), folder_.size() + topic_.size() + 1)), topic_);
-    if (!file) return fail(Errc::kUnsupported, fmt::format("{} is no name of an hourly file", key));
+    if (!file) return fail(Errc::kUnsupported, fmt::format("{} is not a valid name for an hourly file", key));
     file->key = key;
     made.push_back(std::move(*file));
   }
@@ -71,11 +71,10 @@ Status Rewriter::check_names(const Subject& subject, const std::vector<HourlyFil
     };
     if (file.partition < 0 ||
         (std::ranges::any_of(made, overlaps) && std::ranges::count(made, key, &HourlyFile::key) == 0))
-      return fail(
-          Errc::kExists,
-          fmt::format("{} may have some of the rows, but is not named as brokers would name it now; move "
-                      "it away, and run this again",
-                      key));
+      return fail(Errc::kExists,
+                  fmt::format("{} may contain some of the rows, but does not follow the current naming "
+                              "scheme; move it away, and run this command again",
+                              key));
   }
   return {};
 }
@@ -89,7 +88,8 @@ Status Rewriter::repair(const Finding& finding) {
     if (made.empty()) {  // markers and the positions of links need no file
       TRIBUTARY_ASSIGN(const Record* record, records.first_in({next, finding.offsets.until}));
       if (record != nullptr && record->offset == next)
-        return fail(Errc::kNotFound, fmt::format("the archive cannot give offset {} a file", next));
+        return fail(Errc::kNotFound,
+                    fmt::format("cannot generate an hourly file for offset {} from the archive", next));
       next = record != nullptr ? record->offset : finding.offsets.until;
       continue;
     }
@@ -136,7 +136,7 @@ Result<RewrittenFiles> rewrite_hourly_files(ops::Session& session, const Rewrite
   TRIBUTARY_ASSIGN(const auto hourly, ops::ask_archive(session, reports::kHourlyTopics));
   for (const std::string& topic : options.topics) {
     if (std::ranges::count(hourly.items, topic) == 0)
-      return fail(Errc::kNotFound, fmt::format("{} is no topic with hourly files", topic));
+      return fail(Errc::kNotFound, fmt::format("{} is not a topic with hourly files", topic));
   }
   if (hourly.items.empty()) return fail(Errc::kNotFound, "no topic of this cluster has hourly files");
   const Place place{"this cluster", metadata.cluster_id, session.cluster().options(), {}};
@@ -148,7 +148,7 @@ Result<RewrittenFiles> rewrite_hourly_files(ops::Session& session, const Rewrite
     const size_t before = rewriter.written.files.size();
     const Status repaired = may_be_lost ? rewriter.repair(finding) : Status{};
     if (!repaired)
-      report_left(session.report, finding, "cannot write its files again: " + repaired.error().message);
+      report_left(session.report, finding, "cannot rewrite the hourly files: " + repaired.error().message);
     if (repaired && finding.kind != Kind::kMissing && rewriter.written.files.size() == before)
       left.push_back(std::move(finding));
   }

@@ -37,7 +37,7 @@ Result<Copy::Progress> MirrorCopy::find_progress() {
   const link::MirrorTopic* record = route_.target.mirror(subject_.into);
   if (topic == nullptr) return obstacle("does not exist");
   if (record == nullptr || record->link != subject_.link || !record->describes(topic->id))
-    return obstacle("is no mirror of this link");
+    return obstacle("is not a mirror of this link");
   if (record->state == State::kReturning || record->state == State::kRejoining ||
       record->state == State::kDetaching)
     return obstacle(fmt::format("is {}", link::name_of(record->state)));
@@ -45,11 +45,11 @@ Result<Copy::Progress> MirrorCopy::find_progress() {
   const bool has_no_ids = record->topic_id.is_zero() && record->topic == id_.first;
   const Offset fork =
       has_no_ids ? INT64_MAX : common_end(link::descend({"", "", record->topic_id}, record->ancestors));
-  if (fork < 0) return obstacle("is the copy of another topic than the source has now");
+  if (fork < 0) return obstacle("is a copy of a different topic than the one that the source has now");
   if (route_.here.contains(id_here_)) {
     TRIBUTARY_ASSIGN(here_, Result<Log>(route_.here.at(id_here_)));
   } else if (!is_promoted) {
-    return obstacle("lacks the partition");
+    return obstacle("does not have the partition");
   }
   shifts_ = record->shifts_of(id_.second);
   if (!is_promoted && here_.end == 0) return Progress{};
@@ -57,8 +57,7 @@ Result<Copy::Progress> MirrorCopy::find_progress() {
     return Progress{std::min(shifts_.there(here_.stable), fork), here_.end, false,
                     shifts_.there(here_.start)};
 
-  if (std::ranges::count(record->ends, -1) > 0)
-    return obstacle("was promoted, and does not know at which offsets");
+  if (std::ranges::count(record->ends, -1) > 0) return obstacle("was promoted at unknown offsets");
   left_at_ = std::min(shifts_.there(link::common_end(*record, id_.second)), fork);
   // After a failback, the source has copied this topic in turn.
   const Offset copied_back = common_end(route_.target.lineage(subject_.into));
@@ -95,8 +94,8 @@ void MirrorCopy::check_gaps(Offset start) {
     if (skipped.empty()) continue;
     const bool is_exact = from >= gaps.merged_until;
     report(is_exact ? Kind::kMissing : Kind::kUnchecked, Stage::kLink, skipped,
-           is_exact ? "the source deleted them before the link could read them"
-                    : "the mirror has skipped some of them, in too many gaps to name each");
+           is_exact ? "the source deleted these records before the link could read them"
+                    : "the mirror has skipped some of these offsets; there are too many gaps to list");
     if (is_exact) note_missed(skipped);
   }
 }
@@ -109,25 +108,26 @@ void MirrorCopy::check_unrecorded_gaps(Offset start) {
   Range last;
   if (re2::RE2::FullMatch(reason, kLastGap, &last.from, &last.until)) ++last.until;
   if (const Range skipped = last.within(reach()); !skipped.empty()) {
-    report(Kind::kMissing, Stage::kLink, skipped, "the source deleted them before the link could read them");
+    report(Kind::kMissing, Stage::kLink, skipped,
+           "the source deleted these records before the link could read them");
     note_missed(skipped);
   }
   const Offset others_until = !last.empty() ? last.from : reason.empty() ? log_.start : INT64_MAX;
   if (lost > last.size() && reach().from < others_until)
-    route_.audit.findings.push_back(
-        {Kind::kMissing,
-         Stage::kLink,
-         subject_,
-         {},
-         "the mirror has skipped offsets that the source lacked; the log of its leader names them",
-         lost - last.size()});
+    route_.audit.findings.push_back({Kind::kMissing,
+                                     Stage::kLink,
+                                     subject_,
+                                     {},
+                                     "the mirror has skipped offsets that the source did not have; the "
+                                     "broker log of its partition leader lists them",
+                                     lost - last.size()});
   const client::PartitionInfo* partition = route_.target.topic(subject_.into)->find(id_.second);
   const Range unknown = Range{0, std::min(start, log_.start)}.within(reach());
   if (lost == 0 && flow_.lost == link::Lost::kGap && !unknown.empty() && partition != nullptr &&
       partition->epoch > 0)
     report(Kind::kUnchecked, Stage::kLink, unknown,
-           "both clusters have deleted them, and an earlier leader of the mirror may have skipped some; "
-           "choose a later span with --from");
+           "both clusters have deleted these records, and an earlier leader of the mirror may have skipped "
+           "some; choose a later time range with --from");
 }
 
 // Both logs must have the first record of an hour at the same offset.
@@ -143,7 +143,7 @@ Status MirrorCopy::compare_hours(Range held) {
                        Stage::kCentre,
                        subject_,
                        {},
-                       "the hour begins at another offset in the target; --deep names the records"};
+                       "the hour starts at a different offset in the target; --deep lists the records"};
     TRIBUTARY_TRY(
         examine(hour.offsets.within(judged()), [this](Ledger& ledger) { return compare(ledger); }, rest));
   }

@@ -54,8 +54,8 @@ void check_expected(Route& route, const Subject& link, const std::vector<OwedTop
           copies.contains({one.topic, one.into}))
         continue;
       add_unowed(route, link, one,
-                 fmt::format("the running link does not copy it into {}, as the description says; see "
-                             "'tributary platform status'",
+                 fmt::format("the running link does not copy the topic into {}, although the platform file "
+                             "says so; see 'tributary platform status'",
                              one.into));
     }
   }

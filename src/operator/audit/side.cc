@@ -52,7 +52,7 @@ Status Side::refresh() {
   TRIBUTARY_ASSIGN(metadata_, read_metadata());
   if (metadata_.cluster_id != place_.id)
     return fail(Errc::kExists,
-                fmt::format("the cluster at its address has the id {}, but the description says {}",
+                fmt::format("the cluster at this address has the ID {}, but the platform file says {}",
                             metadata_.cluster_id, place_.id));
   TRIBUTARY_ASSIGN(defaults_, read_settings(""));
   mirrors_.clear();
@@ -128,7 +128,7 @@ void Side::ask_leader(int32_t leader, const Times& times, ops::Isolation isolati
     auto& partition = request.topics.back().partitions.emplace_back();
     partition.partition_index = id.second;
     partition.timestamp = time;
-    found.insert_or_assign(id, fail(Errc::kBusy, "it has no leader"));
+    found.insert_or_assign(id, fail(Errc::kBusy, "the partition has no leader"));
   }
   if (leader < 0) return;
   const auto answer = ask_once_more(
@@ -159,8 +159,8 @@ std::map<PartitionId, Result<Side::Found>> Side::look_up(Times times, ops::Isola
   } while (!times.empty() && client::Cluster::pause(end) && find_leaders());
   for (const auto& [id, time] : times) {
     Error& error = found.at(id).error();
-    error.message = fmt::format("{} does not tell the offsets of {}-{}: {}", place_.name, id.first, id.second,
-                                error.message);
+    error.message = fmt::format("{} did not return the offsets of {}-{}: {}", place_.name, id.first,
+                                id.second, error.message);
   }
   return found;
 }

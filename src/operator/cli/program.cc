@@ -11,12 +11,12 @@ namespace {
 
 constexpr const char* kExitCodes =
     "Exit codes:\n"
-    "  0    everything was done\n"
-    "  1    a request or a part of it failed; for 'cluster health': the cluster is not healthy\n"
-    "  2    the command line is wrong\n"
+    "  0    success\n"
+    "  1    a request failed, fully or in part; for 'cluster health': the cluster is not healthy\n"
+    "  2    invalid command line\n"
     "  3    no broker could be reached, or a broker did not answer\n"
     "  130  interrupted by SIGINT (Ctrl-C)\n"
-    "  141  the reader of standard output left before the result was written\n"
+    "  141  standard output was closed before the result was written\n"
     "  143  interrupted by SIGTERM";
 
 class HelpFormatter : public CLI::Formatter {
@@ -40,7 +40,7 @@ class HelpFormatter : public CLI::Formatter {
     if (app->get_parent() == nullptr) return Formatter::make_footer(app);
     const std::string footer = Formatter::make_footer(app);
     return fmt::format(
-        "{}{}Options of every command, such as --brokers, --user and --output: tributary --help\n", footer,
+        "{}{}For global options, such as --brokers, --user and --output, see: tributary --help\n", footer,
         footer.empty() ? "" : "\n");
   }
 };
@@ -50,25 +50,26 @@ void add_login_options(CLI::App& program, LoginOptions& options) {
     return program.add_option(name, value, description)->type_name(type);
   };
   add("--profile", options.profile, "PROFILE",
-      "Brokers and login by name; default: $TRIBUTARY_PROFILE, or that of 'profile use'");
+      "Profile with brokers and credentials; default: $TRIBUTARY_PROFILE, or the one set by 'profile use'");
   add("--command-config", options.command_config, "FILE",
-      "Client properties of Kafka or librdkafka, in place of a profile");
+      "Kafka or librdkafka client properties file, instead of a profile");
   add("--user", options.user, "NAME",
-      "Log in with SASL; the password comes from --password-file, $TRIBUTARY_PASSWORD or a prompt");
+      "Authenticate with SASL; the password comes from --password-file, $TRIBUTARY_PASSWORD or a prompt");
   add("--password-file", options.password_file, "FILE",
-      "File with the password of --user in its first line; - is standard input");
+      "File with the password of --user on its first line; - is standard input");
   add("--sasl-mechanism", options.mechanism, "SCRAM-SHA-512|SCRAM-SHA-256|PLAIN|OAUTHBEARER|GSSAPI",
-      "How to log in; default with --user: SCRAM-SHA-512")
+      "SASL mechanism; default with --user: SCRAM-SHA-512")
       ->check(CLI::IsMember({"SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN", "OAUTHBEARER", "GSSAPI"},
                             CLI::ignore_case)
                   .description(""));
-  program.add_flag("--tls", options.tls, "Use TLS, and trust the system's authorities");
-  add("--tls-ca", options.tls_ca, "FILE", "Use TLS, and trust the authorities in this file");
-  add("--tls-cert", options.tls_cert, "FILE", "Use TLS, and show the certificate in this PEM file");
-  add("--tls-key", options.tls_key, "FILE", "The key of --tls-cert, if that file does not contain it");
+  program.add_flag("--tls", options.tls, "Use TLS, and trust the system's CA certificates");
+  add("--tls-ca", options.tls_ca, "FILE", "Use TLS, and trust the CA certificates in this file");
+  add("--tls-cert", options.tls_cert, "FILE", "Use TLS, and present the client certificate in this PEM file");
+  add("--tls-key", options.tls_key, "FILE", "Private key for --tls-cert, if that file does not contain it");
   add("--controller-config", options.controller_config, "FILE",
-      "Client properties for the controllers' listeners, if these need another login");
-  add("--registry", options.registry, "URL", "Schema registry; default: the profile's, or the cluster's own");
+      "Client properties file for the controller listeners, if they need different credentials");
+  add("--registry", options.registry, "URL",
+      "Schema registry URL; default: from the profile, or the cluster's built-in registry");
 }
 
 }  // namespace
@@ -82,16 +83,15 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   program->require_subcommand(1);
   GlobalOptions& options = session.options;
   program
-      ->add_option(
-          "-X,--brokers,--bootstrap-server", options.brokers,
-          "Brokers to connect to first; default: $TRIBUTARY_BROKERS, the profile's, or 127.0.0.1:9092")
+      ->add_option("-X,--brokers,--bootstrap-server", options.brokers,
+                   "Bootstrap brokers; default: $TRIBUTARY_BROKERS, the profile's brokers, or 127.0.0.1:9092")
       ->type_name("HOST:PORT,...");
   program->add_option("--output", options.output, "Output format; default: table")
       ->type_name("table|json")
       ->check(CLI::IsMember({"table", "json"}).description(""));
   program
       ->add_option("--timeout", options.timeout,
-                   "Time limit for each request, such as 500ms or 10s; default: 30s")
+                   "Timeout for each request, such as 500ms or 10s; default: 30s")
       ->type_name("DURATION");
   program->add_flag("-v,--verbose", options.verbose, "Log each request to standard error");
   add_login_options(*program, options.login);

@@ -79,7 +79,7 @@ Status print_names(Session& session, Completion::Names names) {
 // Explains what is wrong with the command line. CLI11 reports an unknown command as a missing one.
 std::string explain(const CLI::App& program, const CLI::ParseError& error,
                     const std::vector<std::string>& words) {
-  if (words.empty()) return "name a command\n\n" + std::string(trim(program.help()));
+  if (words.empty()) return "specify a command\n\n" + std::string(trim(program.help()));
   const WrongVerb wrong = find_wrong_verb(program, words);
   std::string text = error.what();
   if (!wrong.word.empty()) text = fmt::format("unknown command '{}'", wrong.word);

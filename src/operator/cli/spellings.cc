@@ -16,7 +16,7 @@ struct Spelling {
 // For words that stand where a verb should.
 constexpr Spelling kOtherVerbs[] = {
     {"", "registry", "use 'tributary schema'"},
-    {"schema", "registry", "use a verb of 'tributary schema'"},
+    {"schema", "registry", "use a subcommand of 'tributary schema'"},
     {"", "security", "use 'tributary acl' or 'tributary user'"},
     {"cluster", "config",
      "use 'tributary config get NAME --broker ID', or 'config set --cluster NAME=VALUE'"},
@@ -32,7 +32,7 @@ constexpr Spelling kOtherOptions[] = {
     {"", "--zookeeper", "use --brokers with the address of a broker"},
     {"", "--consumer.config", "use --command-config"},
     {"", "--producer.config", "use --command-config"},
-    {"", "--execute", "leave --execute out: a command acts at once, unless you add --dry-run"},
+    {"", "--execute", "omit --execute: commands take effect immediately unless you add --dry-run"},
     {"consume", "-c", "use --num"},
     {"consume", "-e", "use --offset :end"},
     {"consume", "--include", "use --regex"},
@@ -42,8 +42,8 @@ constexpr Spelling kOtherOptions[] = {
     {"consume", "--property", R"(use --format, such as -f '%k\t%v\n')"},
     {"consume", "--timeout-ms", "use --offset :end to stop at the end"},
     {"produce", "--property", R"(use --format, such as -f '%k\t%v\n')"},
-    {"schema config", "--global", "leave --global and the subject out"},
-    {"schema mode", "--global", "leave --global and the subject out"},
+    {"schema config", "--global", "omit --global and the subject"},
+    {"schema mode", "--global", "omit --global and the subject"},
     {"group", "--describe", "use 'tributary group describe GROUP'"},
     {"group", "--list", "use 'tributary group list'"},
     {"group", "--reset-offsets", "use 'tributary group seek GROUP'"},

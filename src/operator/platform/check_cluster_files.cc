@@ -25,7 +25,7 @@ std::vector<config::ConfigError> check_cluster_settings(const Cluster& cluster,
   for (const std::string& user : {cluster.node_user, std::string("admin")}) {
     if (cluster.is_closed() && super_users.find(fmt::format(";User:{};", user)) == std::string::npos)
       errors.push_back(
-          {values.origin("super.users").where, fmt::format("super.users must have User:{}", user)});
+          {values.origin("super.users").where, fmt::format("super.users must include User:{}", user)});
   }
   if (values.get_int("min.insync.replicas") > cluster.replicas)
     errors.push_back({values.origin("min.insync.replicas").where,

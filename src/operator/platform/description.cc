@@ -10,7 +10,7 @@ constexpr Form kImageForm{R"(([a-z0-9][a-z0-9.-]*(:\d+)?/)?[a-z0-9][a-z0-9._-]*(
                           "give the name of the image without a tag; the tag is \"version\""};
 constexpr Form kVersionForm{R"(\w[\w.-]{0,62})", "use letters, digits, dots and dashes"};
 constexpr Form kUrlForm{R"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)",
-                        "give a URL such as https://files.example/stream, without a login or a query"};
+                        "give a URL such as https://files.example/stream, without credentials or a query"};
 
 void read_description(Reader& reader, const YamlNode& root, Description& description) {
   reader.allow_only(

@@ -155,9 +155,10 @@ Status note_authorities(const fs::path& folder, const fs::path& secrets, const D
   if (!noted.empty() && !options.force && std::ranges::none_of(trusted, is_noted))
     return fail(
         Errc::kExists,
-        fmt::format("{} was rendered with other secrets than those in {}, and running brokers would "
-                    "refuse these; get the platform's folder of secrets, or give --force for a new platform",
-                    folder.string(), secrets.string()));
+        fmt::format(
+            "{} was rendered with different secrets than those in {}, and running brokers would reject "
+            "these; use the platform's existing secrets directory, or give --force for a new platform",
+            folder.string(), secrets.string()));
   if (options.dry_run || trusted.empty()) return {};
   return put_file(folder / kAuthoritiesFile, fmt::format("{}\n", fmt::join(trusted, "\n")), kPublicMode);
 }

@@ -91,11 +91,10 @@ class FlowWalk {
       const std::string into = link::destination_of(*hop.link, *hop.flow, topic);
       const Hop& first = *first_hops_.try_emplace({hop.link, topic, into}, &hop).first->second;
       if (!mirrors && selects_more(*hop.flow, *first.flow))
-        reader_.warn_unless(
-            false, hop.position, fmt::format("flow {}", hop.flow->name),
-            fmt::format("does not copy {} into {}, because flow {} does so already; join their "
-                        "filters with 'or', or exclude the topic from one",
-                        topic, into, first.flow->name));
+        reader_.warn_unless(false, hop.position, fmt::format("flow {}", hop.flow->name),
+                            fmt::format("does not copy {} into {}, because flow {} already does; combine "
+                                        "their filters with 'or', or exclude the topic from one",
+                                        topic, into, first.flow->name));
       if (is_declared) hop.target->copied_topics[cluster.name][topic] |= hop.flow->partitions.empty();
       path_.push_back({&cluster, topic, &hop});
       check_loop(hop, into);
@@ -125,10 +124,10 @@ class FlowWalk {
     const auto [first, fresh] = topics_[hop.target->name].emplace(into, mirrors);
     if (!fresh && (mirrors || first->second)) refuse_mirror(hop, into);
     if (fresh && ++copies_ > kMostCopiedTopics)
-      reader_.error(hop.position,
-                    fmt::format("the flows would make more than {} topics; exclude the copies of "
-                                "other links",
-                                kMostCopiedTopics));
+      reader_.error(
+          hop.position,
+          fmt::format("the flows would create more than {} topics; exclude the copies of other links",
+                      kMostCopiedTopics));
   }
 
   void refuse_mirror(const Hop& hop, const std::string& into) {

@@ -12,7 +12,8 @@ namespace {
 
 constexpr size_t kMostClusters = 200;
 constexpr int64_t kMostBrokers = 500, kLastIdRange = 20;
-constexpr Form kIdForm{R"(\w[\w-]{20}[AQgw])", "a cluster id has 22 characters; leave it out to get one"};
+constexpr Form kIdForm{R"(\w[\w-]{20}[AQgw])",
+                       "a cluster ID has 22 characters; omit it to have one generated"};
 constexpr Form kPlaceForm{R"(\w[\w./-]{0,62})", "use up to 63 letters, digits and _./-"};
 constexpr Form kHostForm{
     R"(([a-z0-9][a-z0-9-]*\.)*(\d[\d-]*)?[a-z][a-z0-9-]*|((25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(25[0-5]|2[0-4]\d|1?\d?\d))",
@@ -121,10 +122,9 @@ class ClusterReader {
       return std::ranges::count(cluster_.settings, "schema.registry.listen", &Declaration::name) > 0;
     };
     if (range == nullptr && (has_port() || !cluster_.schemas.empty()))
-      reader_.error(cluster_.position,
-                    fmt::format("the schema registry of cluster {} needs a range of ids; add \"schema_ids\" "
-                                "with a number that no other cluster has",
-                                cluster_.title));
+      reader_.error(cluster_.position, fmt::format("the schema registry of cluster {} needs an ID range; add "
+                                                   "\"schema_ids\" with a number that no other cluster has",
+                                                   cluster_.title));
     if (!cluster_.schema_ids) return;
     cluster_.settings.push_back({"schema.registry.id.range", *range});
     if (!has_port())
@@ -163,7 +163,7 @@ class ClusterReader {
     const config::Setting* setting = config::find_setting(base.empty() ? name : base);
     if (setting != nullptr && setting->secret() && value.text.find("${") == std::string::npos)
       reader_.error(value.position,
-                    name + " is a secret; write ${VARIABLE}, and name that in secrets.variables");
+                    name + " is a secret; write ${VARIABLE}, and list the variable in secrets.variables");
   }
 
   void read_zones(const YamlNode& zones) {
@@ -194,11 +194,9 @@ class ClusterReader {
     }
     cluster_.hosts = reader_.distinct_texts(&hosts, kHostForm);
     if (std::ssize(cluster_.hosts) != cluster_.size.brokers)
-      reader_.error(
-          hosts.position,
-          fmt::format("cluster {} needs a host for each of its {} brokers, and has {}; give a list, "
-                      "or a name with {{n}}",
-                      cluster_.name, cluster_.size.brokers, cluster_.hosts.size()));
+      reader_.error(hosts.position, fmt::format("cluster {} needs a host for each of its {} brokers, but has "
+                                                "{}; give a list, or a name with {{n}}",
+                                                cluster_.name, cluster_.size.brokers, cluster_.hosts.size()));
   }
 
   void read_names(const YamlNode& fields) {

@@ -27,7 +27,7 @@ std::set<size_t> selected_clusters(Reader& reader, const YamlNode* list, const M
 void add_link(Reader& reader, YamlNode link, const Cluster& source, Cluster& target) {
   if (std::ranges::count(target.links, source.name, &Declaration::name) != 0)
     return reader.error(
-        link.position, fmt::format("there is a link from {} to {} already; add the flows to it", source.title,
+        link.position, fmt::format("there is already a link from {} to {}; add the flows to it", source.title,
                                    target.title));
   put_cluster_name(link, target.name);
   const std::string credentials =
@@ -37,7 +37,7 @@ void add_link(Reader& reader, YamlNode link, const Cluster& source, Cluster& tar
   if (field_of(link, "cluster_id") == nullptr) fields.push_back({"cluster_id", text_node(source.id)});
   for (Declaration& field : reader.entries(&link)) {
     if (field.name == "bootstrap" || field.name == "credentials")
-      reader.error(field.fields.position, field.name + " follows from the source cluster; remove it here");
+      reader.error(field.fields.position, field.name + " is derived from the source cluster; remove it here");
     if (field.name == "stand_in" && reader.text(&field.fields, kFlagForm) == "true")
       target.stands_in_for.insert(source.name);
     if (field.name != "from" && field.name != "to" && field.name != "stand_in")

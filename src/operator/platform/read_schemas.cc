@@ -47,9 +47,10 @@ std::vector<DescribedSchema> read_schemas(Reader& reader, const YamlNode& schema
     const YamlNode* text = reader.required(fields, "schema");
     if (text == nullptr || !imports) continue;
     described.text = text->text;
-    const auto schema = text->kind == YamlNode::Kind::kScalar
-                            ? schema::parse(described.type, described.text, std::move(*imports))
-                            : fail(Errc::kInvalidArgument, "write it as a text, in quotes or behind |");
+    const auto schema =
+        text->kind == YamlNode::Kind::kScalar
+            ? schema::parse(described.type, described.text, std::move(*imports))
+            : fail(Errc::kInvalidArgument, "write the schema as a string, in quotes or after |");
     if (!schema)
       reader.error(text->position,
                    fmt::format("the schema of {} is invalid: {}", subject, schema.error().message));

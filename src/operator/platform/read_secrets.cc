@@ -9,7 +9,7 @@ namespace tributary::platform {
 namespace {
 
 constexpr Form kFolderForm{R"(([a-z][a-z0-9-]*/)*([a-z][a-z0-9-]*)?\{cluster\}(/?[a-z0-9-]*[a-z0-9])*)",
-                           "give a path such as stream/{cluster}, of a-z, 0-9 and dashes"};
+                           "give a path such as stream/{cluster}, using a-z, 0-9 and dashes"};
 constexpr Form kVariableForm{"[A-Z][A-Z0-9_]*", "use A-Z, 0-9 and _"};
 
 // Returns the narrowest simple rule that covers all names that the regular expression matches.
@@ -141,7 +141,7 @@ class SecretsReader {
     static const RE2 form("[a-z]([a-z0-9-]{0,98}[a-z0-9])?");
     if (node == nullptr) return {};
     if (!RE2::FullMatch(node->text, form))
-      reader_.error(node->position, "expected the name of a secret, of a-z, 0-9 and dashes, not its value");
+      reader_.error(node->position, "expected the name of a secret (a-z, 0-9 and dashes), not its value");
     return node->text;
   }
 
@@ -161,7 +161,8 @@ class SecretsReader {
           position,
           fmt::format("the variable {} is taken by another user or secret; choose another name", variable));
     } else if (!taken_.emplace(cluster.name, path).second) {
-      reader_.error(position, fmt::format("the secret {} is used twice; give each use its own", name));
+      reader_.error(position,
+                    fmt::format("the secret {} is used twice; use a separate secret for each purpose", name));
     }
     return cluster.secrets.emplace_back(Secret{.variable = std::string(variable), .path = path});
   }
@@ -178,7 +179,7 @@ class SecretsReader {
 void check_open(Reader& reader, const Cluster& cluster) {
   if (cluster.users.empty() && cluster.acls.empty()) return;
   reader.error(cluster.users.empty() ? cluster.acls.front().position : cluster.users.front().fields.position,
-               "users and acls need logins, but \"secrets\" is \"none\"");
+               "users and acls need authentication, but \"secrets\" is \"none\"");
 }
 
 }  // namespace
@@ -192,8 +193,8 @@ void read_secrets(Reader& reader, const YamlNode& root, Description& description
   const YamlNode* fields = field_of(root, "secrets");
   if (fields == nullptr)
     return reader.error(root.position,
-                        "the field \"secrets\" is missing; \"secrets: none\" leaves all clusters open, "
-                        "without TLS and logins");
+                        "the field \"secrets\" is missing; \"secrets: none\" leaves all clusters unsecured, "
+                        "without TLS or authentication");
   if (fields->text == "none") {
     for (const Cluster& cluster : description.clusters) check_open(reader, cluster);
     return;

@@ -131,7 +131,7 @@ bool Reader::check(std::string_view text, const Form& form, Position position) {
 std::string Reader::text(const YamlNode* node, const Form& form) {
   if (node == nullptr) return {};
   if (node->kind == YamlNode::Kind::kScalar) return check(node->text, form, node->position) ? node->text : "";
-  error(node->position, "expected one value; put a text that begins with { or [ in quotes");
+  error(node->position, "expected one value; put a string that begins with { or [ in quotes");
   return {};
 }
 

@@ -20,7 +20,7 @@ struct Form {
   std::string_view advice;
 };
 inline constexpr Form kLabelForm{"[a-z]([a-z0-9-]{0,22}[a-z0-9])?",
-                                 "use up to 24 of a-z, 0-9 and dashes, beginning with a letter"};
+                                 "use up to 24 characters from a-z, 0-9 and dashes, beginning with a letter"};
 
 // Returns null if `map` is no map, or lacks the key.
 const YamlNode* field_of(const YamlNode& map, std::string_view key);

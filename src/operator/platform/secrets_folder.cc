@@ -61,8 +61,8 @@ class SecretMaker {
     if (is_own) return issue(cluster, trusted.empty());
     return fail(
         Errc::kUnsupported,
-        fmt::format("cluster {} needs a certificate, but the authority of these secrets is not in {}; "
-                    "restore that folder, or supply the key store and the trust store yourself",
+        fmt::format("cluster {} needs a certificate, but the certificate authority of these secrets is not "
+                    "in {}; restore that directory, or supply the key store and the trust store yourself",
                     cluster.name, authority_.string()));
   }
 
@@ -120,15 +120,15 @@ Status check_not_moved(const fs::path& folder, const Description& description, c
   const std::string own = replaced(description.secrets_folder, "{cluster}", cluster.name);
   if (has(names_file(folder, cluster)) && !has(folder / cluster.secret(kKeystoreVariable).path))
     return fail(Errc::kExists,
-                fmt::format("cluster {} has had secrets, but they are not in {}; move them there, or delete "
-                            "{} to get new ones",
+                fmt::format("cluster {} had secrets before, but they are not in {}; move them there, or "
+                            "delete {} to get new ones",
                             cluster.title, (folder / own).string(), names_file(folder, cluster).string()));
   const std::string other = undescribed_cluster(folder, description);
   if (other.empty()) return {};
   return fail(
       Errc::kExists,
-      fmt::format("cluster {0} has no secrets yet, and those of {1} belong to no cluster. If you have "
-                  "renamed it, write \"formerly: {1}\" into {0}. If {1} is gone, delete {2}",
+      fmt::format("cluster {0} has no secrets yet, and the secrets of {1} belong to no cluster. If you "
+                  "renamed the cluster, add \"formerly: {1}\" to {0}. If you removed {1}, delete {2}",
                   cluster.title, other,
                   (folder / replaced(description.secrets_folder, "{cluster}", other)).string()));
 }
@@ -142,9 +142,9 @@ std::string secret_fault(const fs::path& folder, const Secret& secret) {
     return secret.is_foreign ? "the secret is missing; write it into this file" : "the secret is missing";
   if (secret.kind != Secret::Kind::kPassword || secret.is_foreign) return {};
   if (!RE2::FullMatch(*text, password_form))
-    return "a password must be UTF-8 without blanks, line ends, \" and \\; write it with printf %s";
+    return "a password must be UTF-8 without spaces, newlines, \" or \\; write it with printf %s";
   if (secret.copy_of.empty() || content_of(folder / secret.copy_of).value_or("") == *text) return {};
-  return fmt::format("it must be the same as {}; delete the wrong one", secret.copy_of);
+  return fmt::format("this secret must be the same as {}; delete the wrong one", secret.copy_of);
 }
 
 // Says why the brokers of `client` would refuse those of `server`.
@@ -162,7 +162,7 @@ std::string certificate_fault(const fs::path& folder, const Cluster& server, con
   for (const std::string& address : server.bootstrap) {
     listener.advertised_host = split_address(address).host;
     if (transport::check_listener(listener, now_ms).warnings != general.warnings)
-      return fmt::format("the certificate is not for {}", listener.advertised_host);
+      return fmt::format("the certificate is not valid for {}", listener.advertised_host);
   }
   return {};
 }

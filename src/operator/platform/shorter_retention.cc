@@ -63,8 +63,8 @@ std::vector<std::string> find_shorter_retention(const std::string& before, const
     const auto old = old_limits.find(subject);
     if (old == old_limits.end() || limit.amount >= old->second.amount) continue;
     sentences.push_back(fmt::format(
-        "{} goes from {} to {}, which can delete records when this file is deployed; '{} --dry-run' counts "
-        "them",
+        "{} changes from {} to {}, which can delete records when this file is deployed; '{} --dry-run' "
+        "counts them",
         subject, old->second.text, limit.text,
         subject.starts_with("log.") ? "tributary config set --broker-defaults" : "tributary link alter"));
   }

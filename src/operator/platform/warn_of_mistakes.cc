@@ -38,7 +38,7 @@ bool check_star(Reader& reader, const std::string& pattern, Position position) {
   const bool is_right = !RE2::PartialMatch(pattern, star);
   reader.warn_unless(
       is_right, position, fmt::format("the pattern {:?}", pattern),
-      "is a regular expression, in which * repeats only the sign before it; write .* for any text");
+      "is a regular expression, in which * repeats only the preceding character; write .* for any text");
   return is_right;
 }
 
@@ -49,9 +49,9 @@ void check_topic_pattern(Reader& reader, const std::string& pattern, Position po
   const RE2 form(pattern, RE2::Quiet);
   const bool matches =
       std::ranges::any_of(topics, [&](const auto& topic) { return RE2::FullMatch(topic.first, form); });
-  reader.warn_unless(
-      matches, position, fmt::format("{:?}", pattern),
-      "matches no topic that is declared or copied there" + (matches ? "" : similar_topic(pattern, topics)));
+  reader.warn_unless(matches, position, fmt::format("{:?}", pattern),
+                     "matches no topic that is declared or copied in that cluster" +
+                         (matches ? "" : similar_topic(pattern, topics)));
 }
 
 // The description knows groups only from the rules for them.
@@ -69,7 +69,7 @@ void check_group_pattern(Reader& reader, const YamlNode& pattern, const Cluster&
         const bool overlaps = is_prefixed(rule) && (name.starts_with(literal) || literal.starts_with(name));
         reader.warn_unless(overlaps || name == "*" || has_variable(name) || RE2::FullMatch(name, form),
                            pattern.position, fmt::format("{:?}", pattern.text),
-                           "matches no group that a rule of the source or the target names");
+                           "matches no group in the ACLs of the source or the target");
       }
     }
   }
@@ -81,11 +81,11 @@ void check_retention(Reader& reader, std::string_view name, const YamlNode& valu
   const std::string subject = fmt::format("{}: {}", name, value.text);
   if (name.ends_with("retention.bytes") && plain)
     reader.warn_unless(*plain <= 0 || *plain >= kMebibyte, value.position, subject,
-                       "keeps only so many bytes; write a unit, such as 500GiB");
+                       "keeps only that many bytes; add a unit, such as 500GiB");
   if (!name.ends_with("retention.ms") && name != "retention_ms") return;
   const int64_t ms = config::parse_with_unit(value.text, config::Unit::kMilliseconds).value_or(-1);
   reader.warn_unless(ms <= 0 || ms >= (plain ? kHour : kSecond), value.position, subject,
-                     fmt::format("is a retention of only {} ms; three days are 3d", ms));
+                     fmt::format("is a retention of only {} ms; add a unit, such as 3d for three days", ms));
 }
 
 void check_link(Reader& reader, const Cluster& source, const Cluster& target,
@@ -147,9 +147,9 @@ void check_rule(Reader& reader, const YamlNode& rule, const TopicsOfCluster& top
     const auto next = topics.lower_bound(name);
     const bool matches =
         next != topics.end() && (is_prefixed(rule) ? next->first.starts_with(name) : next->first == name);
-    reader.warn_unless(
-        matches, topic.position, fmt::format("{:?}", topic.text),
-        "matches no topic that is declared or copied there" + (matches ? "" : similar_topic(name, topics)));
+    reader.warn_unless(matches, topic.position, fmt::format("{:?}", topic.text),
+                       "matches no topic that is declared or copied in that cluster" +
+                           (matches ? "" : similar_topic(name, topics)));
   }
 }
 

@@ -41,7 +41,7 @@ Call& Call::named(std::vector<std::string>& into, std::string_view flag) {
 
 Call& Call::node_id(int32_t& into, std::string_view flag) {
   const auto id = parse_number<int32_t>(name_);
-  if (!id) return blame(fmt::format("'{}' is not a node id", name_));
+  if (!id) return blame(fmt::format("'{}' is not a node ID", name_));
   into = *id;
   return add_to_command("", flag, name_);
 }
@@ -97,7 +97,9 @@ Status Call::check_rule(security::AclOperation operation, const std::string& top
       fmt::format("User:{} lacks {} on the topic {}; an administrator grants it with: tributary acl add {} "
                   "--topic {} --operation {}{}",
                   user, right, topic, shell_word(user), shell_word(topic), to_lower(right),
-                  request.caller.may_operate ? "" : "\nA viewer needs a rule that names it."));
+                  request.caller.may_operate
+                      ? ""
+                      : "\nA user with the role view needs an ACL that names that user."));
 }
 
 bool Call::has(const char* option) const {
@@ -111,7 +113,7 @@ std::optional<Call::Given> Call::find(const char* option) {
   if (const auto found = query_.extract(option)) given = Given{found.mapped(), true};
   const auto in_body = body_.find(option);
   if (in_body == body_.end()) return given;
-  if (given) blame(fmt::format("{} is in the query and in the body", option));
+  if (given) blame(fmt::format("{} is given both in the query and in the body", option));
   // A dry_run that is null by mistake must not let the change happen.
   if (!in_body->is_null() || std::string_view(option) == "dry_run") given = Given{std::move(*in_body), false};
   body_.erase(in_body);

@@ -97,9 +97,9 @@ class Call {
 
   static std::string_view shape_of(const bool&) { return "true or false"; }
   static std::string_view shape_of(const std::string&) { return "a string"; }
-  static std::string_view shape_of(const int64_t&) { return "an integer of 64 bits"; }
-  static std::string_view shape_of(const int32_t&) { return "an integer of 32 bits"; }
-  static std::string_view shape_of(const int16_t&) { return "an integer of 16 bits"; }
+  static std::string_view shape_of(const int64_t&) { return "a 64-bit integer"; }
+  static std::string_view shape_of(const int32_t&) { return "a 32-bit integer"; }
+  static std::string_view shape_of(const int16_t&) { return "a 16-bit integer"; }
   static std::string_view shape_of(const std::vector<std::string>&) { return "a list of strings"; }
   static std::string_view shape_of(const std::vector<int32_t>&) { return "a list of integers"; }
   static std::string_view shape_of(const Json&) { return "JSON in the body"; }

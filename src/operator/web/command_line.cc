@@ -35,8 +35,8 @@ std::string CommandLine::obstacle() const {
   if (verb_.empty() || !obstacle_.empty()) return obstacle_;
   const std::string whole = line();
   if (whole.size() > kLongestCommand)
-    return fmt::format("it would have more than {} KiB", kLongestCommand >> 10);
-  return whole.find('\0') == std::string::npos ? "" : "no command line can carry a zero byte";
+    return fmt::format("it would be longer than {} KiB", kLongestCommand >> 10);
+  return whole.find('\0') == std::string::npos ? "" : "a command line cannot contain a zero byte";
 }
 
 std::string CommandLine::text() const { return verb_.empty() || !obstacle().empty() ? "" : line(); }

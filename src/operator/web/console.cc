@@ -33,7 +33,7 @@ admin::HttpResponse serve(const ConsoleFile& file, const admin::HttpRequest& req
   } else {
     std::vector<uint8_t> plain;
     const Status inflated = wire::decompress(wire::Codec::kGzip, as_bytes(file.gzipped), plain, 64 << 20);
-    TRIBUTARY_ASSERT(inflated.has_value(), "a file of the console is damaged");
+    TRIBUTARY_ASSERT(inflated.has_value(), "a file of the console is corrupt");
     response.body = as_text(plain);
   }
   return response;

@@ -82,11 +82,14 @@ HttpResponse reported_response(const Call& call, Result<Json> result) {
   const std::string command = call.command.text();
   Json json = {{"command", command.empty() ? Json(nullptr) : Json(command)},
                {"notes", Json::array()},
+               {"warnings", Json::array()},
                {"failures", Json::array()}};
-  for (const ops::Remark& remark : report.remarks())
+  for (const ops::Remark& remark : report.remarks()) {
     json[remark.is_failure ? "failures" : "notes"].push_back(remark.text);
+    if (remark.is_warning) json["warnings"].push_back(remark.text);
+  }
   if (const std::string obstacle = call.command.obstacle(); !obstacle.empty())
-    json["notes"].push_back("there is no equal command: " + obstacle);
+    json["notes"].push_back("there is no equivalent CLI command: " + obstacle);
   std::optional<Error> error = result ? std::nullopt : std::optional(result.error());
   if (result && report.failed() && admin::is_change(call.request))
     error =
@@ -102,7 +105,7 @@ Reply handle(const Route& route, Call& call) {
   try {
     return route.handle(call);
   } catch (const std::exception& error) {
-    return fail(Errc::kCorruption, fmt::format("the operation has failed unexpectedly: {}", error.what()));
+    return fail(Errc::kCorruption, fmt::format("the operation failed unexpectedly: {}", error.what()));
   }
 }
 

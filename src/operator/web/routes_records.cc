@@ -22,7 +22,7 @@ Status check_right(const Call& call, AclOperation operation) {
 Status check_export(const Call& call) {
   TRIBUTARY_TRY(check_right(call, AclOperation::kRead));
   if (call.request.caller.may_export) return {};
-  return fail(Errc::kDenied, "exports and downloads are turned off; see admin.export.enable");
+  return fail(Errc::kDenied, "exports and downloads are disabled; see admin.export.enable");
 }
 
 // Records that the topic no longer keeps need a right of their own.
@@ -50,9 +50,9 @@ ops::SearchOptions take_search(Call& call) {
 Result<ops::SearchResult> run_search(Call& call, ops::SearchOptions options) {
   if (!options.from.empty()) options.reach = reach_of(call);
   if (!options.from.empty() && options.reach == ops::Reach::kTopic)
-    call.session.report.note(
-        fmt::format("records that retention has deleted are left out: they need READ on {}{}",
-                    security::kArchivePrefix, call.name()));
+    call.session.report.note(fmt::format(
+        "records that retention has deleted are omitted: reading them from the archive needs READ on {}{}",
+        security::kArchivePrefix, call.name()));
   return ops::search_records(call.session, options);
 }
 
@@ -174,7 +174,7 @@ void take_headers(Call& call, ops::SendOptions& options) {
     options.headers.emplace_back(key.value_or(""),
                                  text_or_base64(call, "value", text_of("value"), text_of("value_base64")));
     if (!key || understood != header.size())
-      call.blame("headers: each has a key, and a value or value_base64");
+      call.blame("headers: each header needs a key, and a value or value_base64");
   }
 }
 
@@ -189,7 +189,7 @@ void describe_sending(CommandLine& command, const ops::SendOptions& options) {
   if (has_plain_key && options.key) command.add_option("--key", *options.key);
   for (const auto& [name, content] : options.headers) {
     if (!content || name.find('=') != std::string::npos || !fits_command_line(name + *content))
-      return command.rule_out("--header takes only text, and no = in a name");
+      return command.rule_out("--header accepts only text, and no = in a header name");
     command.add_option("--header", name + "=" + *content);
   }
   if (!options.value) command.add_flag("--tombstone");

@@ -49,7 +49,7 @@ Reply get_difference(Call& call) {
 Reply get_schema(Call& call) {
   ops::SchemaGetOptions options;
   const auto id = parse_number<int32_t>(call.name());
-  if (id.value_or(-1) < 0) call.blame(fmt::format("'{}' is not the id of a schema", call.name()));
+  if (id.value_or(-1) < 0) call.blame(fmt::format("'{}' is not a schema ID", call.name()));
   TRIBUTARY_TRY(call.take("subject", options.subject).finish());
   options.id = *id;
   TRIBUTARY_ASSIGN(const ops::SchemaVersion found, ops::schema_get(call.session, options));
@@ -66,7 +66,7 @@ void take_references(Call& call, std::vector<ops::SchemaReference>& into) {
     const Json name = part("name"), subject = part("subject"), version = part("version");
     if (one.size() != 3 || !name.is_string() || !subject.is_string() || !version.is_number_integer() ||
         version != version.get<int32_t>()) {
-      call.blame("references: each has a name, a subject and a version");
+      call.blame("references: each reference needs a name, a subject and a version");
       return;
     }
     const auto& added = into.emplace_back(ops::SchemaReference{name, subject, version});

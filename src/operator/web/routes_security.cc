@@ -95,7 +95,7 @@ Reply post_removal(Call& call) {
 Reply get_verdicts(Call& call) {
   ops::AclOptions options;
   take_rule_parts(call, options);
-  if (options.principals.size() != 1) call.blame("principals: expected one");
+  if (options.principals.size() != 1) call.blame("principals: expected exactly one principal");
   return call.run(ops::acl_check, options);
 }
 
@@ -111,7 +111,7 @@ Reply post_quotas(Call& call) {
             clients = target.client_id.has_value() + target.default_client_id,
             addresses = target.ip.has_value() + target.default_ip;
   if (std::max({users, clients, addresses}) != 1)
-    call.blame("say whom the quotas are for: user or each_user, client_id or each_client_id, ip or each_ip");
+    call.blame("specify the quota entity: user or each_user, client_id or each_client_id, ip or each_ip");
   call.take("quotas", options.items, kArgument).dry_run(options.dry_run);
   if (options.items.empty()) call.blame("quotas is missing");
   return call.run(kOperation, options);

@@ -100,11 +100,11 @@ Result<SignOnSettings> read_sign_on_settings(const config::Values& values) {
     return refuse("admin.oidc.issuer must begin with https://, or with http:// on loopback");
   if (!sasl::is_protected_url(settings.url) || settings.url.find_first_of("?;") != std::string::npos)
     return refuse(
-        "set admin.oidc.console.url to the address that people open: https://HOST/, or http:// on loopback");
+        "set admin.oidc.console.url to the URL that users open: https://HOST/, or http:// on loopback");
   if (settings.provider.client_id.empty()) return refuse("single sign-on needs admin.oidc.client.id");
   if (settings.secret.size() < kShortestCookieSecret)
     return refuse(
-        "set admin.oidc.cookie.secret to the same random text of at least 16 characters on all nodes");
+        "set admin.oidc.cookie.secret to the same random string of at least 16 characters on all nodes");
   if (settings.viewers.empty() && settings.operators.empty())
     return refuse("single sign-on would admit nobody: set admin.oidc.roles.view or admin.oidc.roles.operate");
   return settings;
@@ -144,10 +144,10 @@ class CookieSignOn final : public SingleSignOn {
     auto outcome = request.path == "/auth/login" ? begin(request, cancelled) : finish(request, cancelled);
     if (outcome) return std::move(*outcome);
     const std::string why = printable(outcome.error().message);
-    return {.response = {.status = outcome.error().code == Errc::kDenied ? 403U : 503U,
-                         .body = fmt::format("The login has failed: {}.\n\nTo try again, open {}\n", why,
-                                             settings_.url)},
-            .failure = why};
+    return {
+        .response = {.status = outcome.error().code == Errc::kDenied ? 403U : 503U,
+                     .body = fmt::format("Login failed: {}.\n\nTo try again, open {}\n", why, settings_.url)},
+        .failure = why};
   }
 
  private:
@@ -199,11 +199,11 @@ class CookieSignOn final : public SingleSignOn {
     const std::string state = parameter_of(request, "state");
     const auto browser = seal_.open("browser", admin::cookie_of(request, browser_cookie_), clock_.wall_ms());
     if (!browser || !seal_.open("state of " + browser->text, state, clock_.wall_ms()))
-      return fail(
-          Errc::kDenied,
-          "it has taken too long, or has begun in another browser, or the nodes differ in admin.oidc.*");
+      return fail(Errc::kDenied,
+                  "it took too long, was started in another browser, or the nodes have different "
+                  "admin.oidc.* settings");
     if (const std::string error = parameter_of(request, "error"); !error.empty())
-      return fail(Errc::kDenied, fmt::format("the identity provider says {:.100} ({:.600})", error,
+      return fail(Errc::kDenied, fmt::format("the identity provider reports {:.100} ({:.600})", error,
                                              parameter_of(request, "error_description")));
     TRIBUTARY_ASSIGN(const Person person,
                      provider_->redeem(parameter_of(request, "code"), attempt_of(state), cancelled));
@@ -222,7 +222,7 @@ class CookieSignOn final : public SingleSignOn {
     const std::string& name = person.name;
     if (name.empty() || name.size() > kLongestPersonName || name != printable(name) || name == "*" ||
         name == "ANONYMOUS")
-      return fail(Errc::kDenied, fmt::format("{:?} cannot be the name of a user; see admin.oidc.name.claim",
+      return fail(Errc::kDenied, fmt::format("{:?} is not a valid user name; see admin.oidc.name.claim",
                                              name.substr(0, kLongestPersonName)));
     const auto is_among = [&](const std::vector<std::string>& admitted) {
       return std::ranges::count(admitted, "*") > 0 ||
@@ -232,7 +232,7 @@ class CookieSignOn final : public SingleSignOn {
     if (is_among(settings_.viewers)) return "view";
     return fail(
         Errc::kDenied,
-        fmt::format("{} has no role: the claim {} has [{:.600}], and nothing of that is in "
+        fmt::format("{} has no role: the claim {} contains [{:.600}], and none of these values is in "
                     "admin.oidc.roles.view or admin.oidc.roles.operate",
                     name, settings_.provider.roles_claim, fmt::format("{}", fmt::join(person.roles, ", "))));
   }

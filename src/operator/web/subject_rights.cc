@@ -19,12 +19,12 @@ Status refuse_alias(Call& call, const std::string& subject) {
   if (reply.status == 404) return {};
   const nlohmann::json config = read_json(reply.body);
   if (reply.status != 200 || !config.is_object())
-    return fail(Errc::kBusy, fmt::format("the registry has answered with status {} for the settings of {}",
-                                         reply.status, subject));
+    return fail(Errc::kBusy,
+                fmt::format("the registry returned status {} for the settings of {}", reply.status, subject));
   const nlohmann::json alias = config.value("alias", nlohmann::json());
   if (!alias.is_string() || alias.get_ref<const std::string&>().empty()) return {};
   return fail(Errc::kInvalidArgument,
-              fmt::format("{} is an alias; name the subject {}", subject, alias.get<std::string>()));
+              fmt::format("{} is an alias; use the subject {}", subject, alias.get<std::string>()));
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ Status check_subject(Call& call, schema::Right right, const std::string& subject
   // Such a name stands for other subjects, which have rules of their own.
   if (schema::split_subject(subject).name.empty() || subject.starts_with(":.:") || subject.starts_with(":*"))
     return fail(Errc::kInvalidArgument,
-                fmt::format("'{}' is not the name of a subject as the list has it", subject));
+                fmt::format("'{}' is not a subject name in the form that the subject list uses", subject));
   if (right != schema::Right::kRead || !rights_of(call).has(right, subject))
     TRIBUTARY_TRY(check_rule_for(call, right, subject));
   return refuse_alias(call, subject);

@@ -162,7 +162,7 @@ def drain(bed: Bed) -> None:
         kubectl("drain", node, "--delete-emptydir-data")
         expect_no_eviction("eu-west-2")
         kubectl("delete", "pod", "eu-west-2", "--wait=false")  # as a roll does: it asks no budget
-        wait_for_log("eu-west-2", "serves on")
+        wait_for_log("eu-west-2", "keeps serving")
         kubectl("uncordon", node)
         release.wait_for_pod(1)
         release.wait_for_pod(2)
@@ -224,7 +224,7 @@ def bad_luck_in_a_stuck_roll(bed: Bed) -> None:
     bed.cluster.kill(get("pod", "eu-west-1"))
     bed.region.wait_for_pod(1)
     kubectl("delete", "pod", "eu-west-1", "--wait=false")
-    wait_for_log("eu-west-1", "serves on")
+    wait_for_log("eu-west-1", "keeps serving")
     kubectl("exec", "eu-west-1", "--", "sh", "-c", "kill -9 $(cat /tmp/pid)", check=False)
     wait_for_log("eu-west-1", "log.retension.ms")
     bed.region.repair()

@@ -122,7 +122,7 @@ TEST(DeliveryFaults, TopicThatCannotBeWritten_IsDescribed) {
   serve_topic(broker, 1, {1}, true);
   broker.start();
   EXPECT_EQ(explain(broker.address(), RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION),
-            "INVALID_TOPIC_EXCEPTION: only brokers write to an internal topic");
+            "INVALID_TOPIC_EXCEPTION: only brokers can write to an internal topic");
   EXPECT_EQ(explain(broker.address(), RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION),
             "_UNKNOWN_PARTITION: the topic's last partition is 0");
 }
@@ -133,7 +133,7 @@ TEST(DeliveryFaults, CompactedTopic_NeedsKeys) {
   broker.start();
   const auto code = RD_KAFKA_RESP_ERR_INVALID_RECORD;
   EXPECT_EQ(explain(broker.address(), code, std::nullopt),
-            "INVALID_RECORD: the topic is compacted and takes no records without a key");
+            "INVALID_RECORD: the topic is compacted and rejects records without a key");
   EXPECT_EQ(explain(broker.address(), code, "k"),
             "INVALID_RECORD: the topic is compacted, and another record of the same batch has no key");
 }

@@ -162,8 +162,8 @@ TEST(RecordReader, KeyAndValue_HaveOneLimitTogether) {
 
 TEST(RecordReader, BrokenInput_IsAnErrorNotARecord) {
   const std::string begin = "record 1 does not match the format: ";
-  EXPECT_EQ(read_all("%V:%v\\n", "5:ab\n").error, begin + "the input ends in the middle of it");
-  EXPECT_EQ(read_all("%V:%v\\n", "2:abX").error, begin + "found 'X' in place of newline");
+  EXPECT_EQ(read_all("%V:%v\\n", "5:ab\n").error, begin + "the input ends in the middle of the record");
+  EXPECT_EQ(read_all("%V:%v\\n", "2:abX").error, begin + "found 'X' instead of newline");
   EXPECT_EQ(read_all("%V:%v\\n", "x:ab\n").error, begin + "no valid length of the value");
   EXPECT_EQ(read_all("%V:%v\\n", "-1:ab\n").error, begin + "no valid length of the value");
   EXPECT_EQ(read_all("%V:%v\\n", "1001:ab\n").error,

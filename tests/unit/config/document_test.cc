@@ -44,7 +44,7 @@ TEST(Document, WhatARowPromises_IsAccepted) {
     EXPECT_EQ(says("| cluster-wide"), takes_effect(setting.name, true)) << row;
     EXPECT_EQ(says("| cluster-wide") || says("| per broker"), takes_effect(setting.name, false)) << row;
     EXPECT_EQ(says("| per listener"), is_dynamic_store_setting(prefixed)) << row;
-    EXPECT_EQ(says("Also for one listener"), !dynamic_update_warning(prefixed, "other")) << row;
+    EXPECT_EQ(says("Can also be set per listener"), !dynamic_update_warning(prefixed, "other")) << row;
     EXPECT_FALSE(says("Has no effect")) << row;
   }
 }

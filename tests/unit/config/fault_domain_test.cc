@@ -129,10 +129,9 @@ TEST(FaultDomain, NobodyKnows_SaysWhatEachAnswered) {
   world.environment["MESOS_AGENT_ENDPOINT"] = "agent:5051";
   world.answers["GET http://agent:5051/state"] = "not JSON";
   world.programs[kDetector] = "{}";
-  EXPECT_EQ(
-      world.find(),
-      "the environment: ZONE is not set; /opt/mesosphere/bin/detect_fault_domain: it does not know the zone; "
-      "the Mesos agent: it does not know the zone; the cloud: it did not answer");
+  EXPECT_EQ(world.find(),
+            "the environment: ZONE is not set; /opt/mesosphere/bin/detect_fault_domain: no zone reported; "
+            "the Mesos agent: no zone reported; the cloud: it did not answer");
 }
 
 Values with(const std::string& discovery) {

@@ -94,7 +94,7 @@ TEST(Load, FileInUtf16_IsReadAsYamlAndRefusedAsProperties) {
     EXPECT_EQ(errors_of(yaml), "");
     EXPECT_EQ(yaml.values.get_string("broker.rack"), "r1");
     EXPECT_EQ(errors_of(machine.properties(in_utf16("node.id=7\r\n").substr(mark))),
-              "t.properties: the file is UTF-16, which Kafka's programs cannot read; save it as UTF-8\n");
+              "t.properties: the file is UTF-16, which Kafka's tools cannot read; save it as UTF-8\n");
   }
 }
 
@@ -173,7 +173,7 @@ TEST(Load, RepeatedOverride_CountsLastAndIsWarnedOf) {
   EXPECT_EQ(result.values.get_int("num.partitions"), 5);
   EXPECT_EQ(result.warnings,
             (std::vector<std::string>{
-                "--set: num.partitions is given more than once; only the last value counts"}));
+                "--set: num.partitions is given more than once; only the last value applies"}));
 }
 
 class Security : public testing::TestWithParam<const char*> {};
@@ -215,7 +215,7 @@ TEST(Load, CrossChecks_NameTheSettingsPlace) {
   EXPECT_EQ(errors_of(machine.yaml("admin.listen: nowhere\n")),
             "t.yaml:1:15: admin.listen: expected host:port, got \"nowhere\"\n");
   EXPECT_EQ(errors_of(machine.yaml("cluster.id: 'abc # of the centre'\n")),
-            "t.yaml:1:13: cluster.id must not contain blanks or #; put a comment on a line of its own\n");
+            "t.yaml:1:13: cluster.id must not contain spaces or #; put a comment on a line of its own\n");
 }
 
 TEST(Reload, Differences_AreSortedByWhatTheyNeed) {

@@ -45,8 +45,8 @@ TEST(Marathon, PortMapping_LeadsToTheListener) {
   EXPECT_EQ(advertised(machine.yaml(kTwoListeners)), "KAFKA://10.0.0.1:31005,INTERNAL://10.0.0.1:31006");
   machine.environment.erase("PORT_9192");
   EXPECT_EQ(advertised(machine.yaml(kTwoListeners)),
-            "environment: listener INTERNAL listens on port 9192, which no port mapping of the Marathon app "
-            "has as its containerPort: change either\n");
+            "environment: listener INTERNAL listens on port 9192, but no port mapping of the Marathon app "
+            "has that containerPort: change the listener or the mapping\n");
 }
 
 TEST(Marathon, PortOfAContainerNetworkAlone_CannotBeAdvertised) {
@@ -96,7 +96,7 @@ TEST(Marathon, AgentsAddressThatIsConfigured_LeadsToTheListener) {
   auto machine = task({{"PORTS", "31005"}, {"PORT_CLIENTS", "31005"}, {"PORT_9092", "31005"}});
   EXPECT_EQ(advertised(machine.yaml(text)), "PLAINTEXT://10.0.0.7:31005");
   machine.address = kOtherHost;
-  EXPECT_THAT(advertised(machine.yaml(text)), testing::HasSubstr("port 31005, which no port mapping"));
+  EXPECT_THAT(advertised(machine.yaml(text)), testing::HasSubstr("port 31005, but no port mapping"));
   EXPECT_THAT(advertised(machine.yaml("advertised.listeners: PLAINTEXT://${HOST}:9092\n")),
               testing::HasSubstr("has port 9092 for listener PLAINTEXT, but Marathon maps port 31005 to it"));
 }

@@ -189,9 +189,10 @@ TEST(CheckDynamicUpdate, SettingReadAtTheStart_IsTakenWithAWarning) {
     EXPECT_EQ(check_dynamic_update(name, true), std::nullopt);
     EXPECT_EQ(
         dynamic_update_warning(name, "20"),
-        fmt::format("brokers read {} only from their files, when they start; set it there and restart the "
-                    "brokers",
-                    name));
+        fmt::format(
+            "brokers read {} only from their configuration file, at startup; set it there and restart the "
+            "brokers",
+            name));
   }
   EXPECT_NE(dynamic_update_warning("num.io.threads", "20"), std::nullopt);
   EXPECT_EQ(dynamic_update_warning("log.segment.bytes", "2000000"), std::nullopt);

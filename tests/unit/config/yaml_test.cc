@@ -75,7 +75,7 @@ TEST(Yaml, Cleverness_IsRefused) {
   EXPECT_EQ(errors_of(machine.yaml("[a, b]: 1\n")), "t.yaml:1:1: a key must be a plain name\n");
   EXPECT_EQ(errors_of(machine.yaml("a\n")), "t.yaml:1:1: expected settings as \"name: value\"\n");
   EXPECT_THAT(errors_of(machine.yaml("broker.id=1\nlog.dirs=/data\n")),
-              testing::HasSubstr("give a file with name=value to --properties"));
+              testing::HasSubstr("use --properties for a file with name=value lines"));
   EXPECT_EQ(machine.yaml("num.partitions: 1\n---\nnum.partitions: 2\n").errors.size(), 1u);
 }
 
@@ -95,7 +95,7 @@ TEST(Yaml, CommonSlips_AreNamed) {
                            "log.dir: 'x''", "log.dir: \"x\\\"\nnum.partitions: 2\r\n"})
     EXPECT_EQ(errors_of(machine.yaml(text)), "t.yaml:1:10: the closing quote is missing\n") << text;
   EXPECT_EQ(errors_of(machine.yaml("log.dir: \"x\nnum.partitions: 2\nbroker.rack: \"a\"\n")),
-            "t.yaml:1:10: this quoted text ends at line 3 only; is a closing quote missing?\n");
+            "t.yaml:1:10: this quoted text does not end until line 3; is a closing quote missing?\n");
   EXPECT_EQ(errors_of(machine.yaml("log.dir: a: b\n")),
             "t.yaml:1:11: unexpected \":\"; write \"name: value\", with quotes around a value that contains "
             "\": \"\n");

@@ -49,7 +49,7 @@ TEST(DeclaredFiles, ErrorsNameLineAndCauseAndNoPassword) {
   const std::pair<std::string, std::string> cases[] = {
       {"topic: {a: {}}", "did you mean \"topics\""},
       {"topics: [a]", "needs a map"},
-      {"topics: {a b: {}}", "a topic's name has"},
+      {"topics: {a b: {}}", "a topic name must have"},
       {"topics: {__consumer_offsets: {}}", "themselves"},
       {"topics: {a: {}, a: {}}", "already declared at line 2"},
       {"topics: {a: {partitions: 0}}", "from 1 to 10000"},

@@ -89,7 +89,7 @@ TEST(Description, Mistakes_AreNamedWithTheirLines) {
       {"retention.ms: 3d", "dirs: '${DISK}'", 9, "secrets.variables"},
       {"log: {retention.ms: 3d}", "ssl.key.password: hunter2", 9, "is a secret"},
       {"log: {retention.ms: 3d}", "cluster.id: x", 9, "use \"id\""},
-      {"log: {retention.ms: 3d}", "super.users: 'User:admin'", 9, "must have User:node"},
+      {"log: {retention.ms: 3d}", "super.users: 'User:admin'", 9, "must include User:node"},
       {"log: {retention.ms: 3d}", "min.insync.replicas: 4", 9, "more than the 3 replicas"},
       {"orders: {config", "a.b: {}\n      a_b: {}\n      orders: {config", 13, "collides"},
       {"10.0.0.3", "10.0.0.322", 18, "not allowed"},
@@ -114,7 +114,7 @@ TEST(Description, Mistakes_AreNamedWithTheirLines) {
       {"2GiB", "2048", 17, "such as 8GiB"},
       {"aws/eu-west-1", "'{{ x }}'", 16, "not allowed"},
       {"region: aws/eu-west-1", "schema_ids: 21", 16, "20"},
-      {"region: aws/eu-west-1", R"(schemas: {s: {schema: '"int"'}})", 16, "needs a range of ids"},
+      {"region: aws/eu-west-1", R"(schemas: {s: {schema: '"int"'}})", 16, "needs an ID range"},
       {"region: aws/eu-west-1", R"(schema_ids: 1, schemas: {s: {schema: '"nit"'}})", 16, "nit"},
       {"region: aws/eu-west-1", "schema_ids: 1, schemas: {s: {schema: x, references: {A: a}}}", 16,
        "not declared"},
@@ -203,7 +203,7 @@ TEST(Description, WhatMatchesNothing_GetsOneWarning) {
       {"secrets:", "archive: {hourly: {topics: '${BUCKET:+bid}'}}\nsecrets:", 25, "matches no topic"},
       {"retention.ms: 3d", "retention.ms: 3", 9, "only 3 ms"},
       {"retention.ms: 7d", "retention.ms: 604800", 12, "only 604800 ms"},
-      {"retention.ms: 7d", "retention.bytes: 100", 12, "write a unit"}};
+      {"retention.ms: 7d", "retention.bytes: 100", 12, "add a unit"}};
   for (const auto& [old, now, line, cause] : mistakes) {
     const auto warnings = parsed(edited(kSmall, old, now)).warnings;
     ASSERT_EQ(warnings.size(), 1U) << now << config::describe(warnings);

@@ -71,11 +71,11 @@ TEST_F(Folders, LowerRetention_IsAnnounced) {
   EXPECT_THAT(deletions("log.retention.ms: 1h\n"), IsEmpty()) << "a new cluster has no records";
   EXPECT_THAT(deletions("log.retention.hours: 720\n"), IsEmpty());
   EXPECT_THAT(deletions(with_flow("")),
-              ElementsAre(StartsWith("log.retention.ms goes from 720h to the default")));
+              ElementsAre(StartsWith("log.retention.ms changes from 720h to the default")));
   EXPECT_THAT(deletions(with_flow(", retention_ms: -1")), IsEmpty());
   EXPECT_THAT(deletions(with_flow(", retention_ms: 2d") + "log.retention.bytes: 1GiB\n"),
-              ElementsAre(StartsWith("log.retention.bytes goes from the default to 1GiB"),
-                          StartsWith("retention_ms of flow 0 of link us goes from -1 to 2d")));
+              ElementsAre(StartsWith("log.retention.bytes changes from the default to 1GiB"),
+                          StartsWith("retention_ms of flow 0 of link us changes from -1 to 2d")));
 }
 
 TEST_F(Folders, EditedFile_IsReplacedOnlyByForce) {
@@ -120,7 +120,7 @@ TEST_F(Folders, LostAuthority_GetsNoSuccessor) {
   std::filesystem::remove_all(folder_ / ".authority");
   EXPECT_EQ(secrets(kSmall) + faults(kSmall), "");
   EXPECT_THAT(secrets(edited(kSmall, "  central:", "  rome: {kind: edge}\n  central:")),
-              testing::HasSubstr("restore that folder"));
+              testing::HasSubstr("restore that directory"));
 }
 
 TEST_F(Folders, LostPasswordOfALink_ComesBackFromTheOtherSide) {

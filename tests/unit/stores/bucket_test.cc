@@ -96,7 +96,7 @@ TEST(Pages, OfAStoreThatIgnoresTheStart_AreNotReadAgainAndAgain) {
 
 TEST(Pages, ThatLeadNowhere_AreAnError) {
   for (const auto& [token, cause] :
-       {std::pair("t", "repeats a continuation token"), {"", "neither them nor a token"}}) {
+       {std::pair("t", "repeats a continuation token"), {"", "neither objects nor a continuation token"}}) {
     http::FakeServer server({http::answer_text(
         "200 OK", fmt::format("<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>{}"
                               "</NextContinuationToken></ListBucketResult>",
@@ -115,7 +115,7 @@ std::string complaints_about(const Keys& settings) {
 
 TEST(Settings, ThatCannotWork_AreRefusedWithTheWayOut) {
   EXPECT_THAT(complaints_about({"s3.bucket=s3://b/a"}),
-              HasSubstr("put a folder into tributary.archive.s3.prefix"));
+              HasSubstr("put a path prefix in tributary.archive.s3.prefix"));
   EXPECT_THAT(complaints_about({"s3.bucket=b", "s3.endpoint=http://store/b"}), HasSubstr("without a path"));
   EXPECT_THAT(complaints_about({"s3.bucket=b", "s3.endpoint=store:9000"}),
               HasSubstr("http(s)://host[:port]"));

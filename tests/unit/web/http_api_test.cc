@@ -83,10 +83,10 @@ TEST_F(ApiOfQuorum, WrongRequests_SayWhatIsWrong) {
            {"PUT", "/v1/links", "", 405, "PUT /v1/links is not supported"},
            {"GET", "/v1/links/eu/pause", "", 405, "GET /v1/links/eu/pause is not supported"},
            {"DELETE", "/v1/quorum/voters/7", "", 404, "node 7 is not a voter"},
-           {"POST", "/v1/brokers/x/drain", "", 400, "'x' is not a node id"},
+           {"POST", "/v1/brokers/x/drain", "", 400, "'x' is not a node ID"},
            {"POST", "/v1/brokers/3/replace", "", 400, "successor is missing"},
            {"POST", "/v1/brokers/3/replace", R"({"successor": 4294967300})", 400,
-            "successor: wrong type; expected an integer of 32 bits"},
+            "successor: wrong type; expected a 32-bit integer"},
            {"POST", "/v1/brokers/3/drain", R"({"wait": true})", 400, "unknown option 'wait'"},
            {"POST", "/v1/topics/reassign", "[]", 400, "expected a JSON object"},
            {"POST", "/v1/topics/reassign", R"({"all": "yes"})", 400,
@@ -97,7 +97,7 @@ TEST_F(ApiOfQuorum, WrongRequests_SayWhatIsWrong) {
            {"GET", "/v1/topics?limt=5", "", 400, "unknown option 'limt'; did you mean 'limit'?"},
            {"GET", "/v1/topics?sort=age", "", 400, "sort: expected name or partitions or size"},
            {"DELETE", "/v1/topics/t?dry_run=true", R"({"dry_run": false})", 400,
-            "dry_run is in the query and in the body"},
+            "dry_run is given both in the query and in the body"},
            {"DELETE", "/v1/topics/t?dryrun=true", "", 400,
             "unknown option 'dryrun'; did you mean 'dry_run'?"},
            {"DELETE", "/v1/topics/t", R"({"dry_run": null})", 400,
@@ -138,8 +138,9 @@ TEST_F(ApiOfQuorum, RecordWithBinaryHeader_SaysWhyItHasNoCommand) {
                                R"({"headers": [{"key": "h", "value_base64": "/w=="}]})", "POST"})
                       .body);
   EXPECT_EQ(report["command"], nullptr);
-  EXPECT_EQ(report["notes"],
-            Json({"there is no equal command: --header takes only text, and no = in a name"}));
+  EXPECT_EQ(
+      report["notes"],
+      Json({"there is no equivalent CLI command: --header accepts only text, and no = in a header name"}));
 }
 
 TEST_F(ApiOfQuorum, DryRun_FailsAsTheChangeWouldAndSendsNothing) {

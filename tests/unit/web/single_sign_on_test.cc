@@ -100,11 +100,11 @@ TEST_F(SignOnTest, Claims_DecideTheRoleOrTheRefusal) {
       {{{"azp", "other"}}, "issued to the client"},
       {{{"iss", "other"}}, "issuer"},
       {{{"exp", clock_.wall_ms() / 1000 - 61}}, "expired"},
-      {{{"sub", "*"}}, "cannot be the name"},
-      {{{"sub", "ann\naudit: forged"}}, "cannot be the name"}};
+      {{{"sub", "*"}}, "is not a valid user name"},
+      {{{"sub", "ann\naudit: forged"}}, "is not a valid user name"}};
   for (const auto& [changes, expected] : cases) EXPECT_THAT(log_in(changes), HasSubstr(expected));
   const sasl::Signer stranger("P-256");
-  EXPECT_THAT(log_in(Claims::object(), &stranger), HasSubstr("signature does not fit"));
+  EXPECT_THAT(log_in(Claims::object(), &stranger), HasSubstr("signature does not match"));
   settings_["name.claim"] = "email";
   EXPECT_EQ(log_in({{"email", "a@b.c"}, {"email_verified", true}}), "a@b.c views");
   EXPECT_THAT(log_in({{"email", "a@b.c"}, {"email_verified", false}}), HasSubstr("not verified"));
@@ -120,7 +120,8 @@ TEST_F(SignOnTest, UserInfo_MayBeSignedAndIsAskedOnlyIfItMatters) {
   };
   Claims claims{{"sub", "ann"}, {"groups", "sre"}, {"aud", "console"}};
   EXPECT_EQ(log_in_with(signer_.token("ES256", claims)), "ann operates");
-  EXPECT_THAT(log_in_with(sasl::Signer("P-256").token("ES256", claims)), HasSubstr("signature does not fit"));
+  EXPECT_THAT(log_in_with(sasl::Signer("P-256").token("ES256", claims)),
+              HasSubstr("signature does not match"));
   claims["aud"] = "other";
   EXPECT_THAT(log_in_with(signer_.token("ES256", claims)), HasSubstr("for another client"));
   settings_["roles.view"] = "*";

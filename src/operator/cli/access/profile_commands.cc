@@ -4,8 +4,8 @@
 namespace tributary::cli {
 
 void add_profile_commands(CLI::App& program, Session& session) {
-  CLI::App& profile =
-      *program.add_subcommand("profile", "Keep the addresses and logins of clusters under names");
+  CLI::App& profile = *program.add_subcommand(
+      "profile", "Manage profiles, which store the address and credentials of a cluster");
   profile.require_subcommand(1);
   needs_no_cluster(profile, session);
   const auto add_name = [](CLI::App& command, std::string& name) {
@@ -17,13 +17,14 @@ void add_profile_commands(CLI::App& program, Session& session) {
   add_name(set, wanted.name)->required();
   set.add_flag("--save-password", wanted.save_password, "Store the password itself in the profile");
   set.footer(
-      "The profile gets --brokers and the options for TLS and logins. It starts from the file of\n"
-      "--command-config or the profile of --profile, if you give one.\n"
+      "The profile stores --brokers and the TLS and authentication options. If you give\n"
+      "--command-config or --profile, it starts as a copy of that file or profile.\n"
       "  tributary profile set prod -X kafka1:9093 --tls-ca ca.crt --user alice --save-password");
 
   bind(*profile.add_subcommand("list", "List the profiles"), session, profile_list);
 
-  CLI::App& use = *profile.add_subcommand("use", "Use a profile from now on; without a name, use none");
+  CLI::App& use =
+      *profile.add_subcommand("use", "Set the default profile; without a name, clear the default");
   add_name(use, bind(use, session, profile_use).name);
 
   CLI::App& remove = *profile.add_subcommand("delete", "Delete a profile");

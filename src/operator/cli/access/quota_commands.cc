@@ -7,14 +7,18 @@ namespace {
 
 void add_quota_change(CLI::App& command, QuotaChangeOptions& options) {
   QuotaTarget& target = options.target;
-  CLI::App& group = *command.add_option_group("entity", "Whom the quota is for");
-  auto* user = group.add_option("--for-user", target.user, "A user, without User:")->type_name("NAME");
-  auto* client = group.add_option("--for-client-id", target.client_id, "A client id")->type_name("ID");
-  auto* ip = group.add_option("--for-ip", target.ip, "A client's address")->type_name("ADDRESS");
-  group.add_flag("--each-user", target.default_user, "Each user without a quota of its own")->excludes(user);
-  group.add_flag("--each-client-id", target.default_client_id, "Each client id without a quota of its own")
+  CLI::App& group = *command.add_option_group("entity", "Entity that the quota applies to");
+  auto* user =
+      group.add_option("--for-user", target.user, "User name, without the prefix User:")->type_name("NAME");
+  auto* client = group.add_option("--for-client-id", target.client_id, "Client ID")->type_name("ID");
+  auto* ip = group.add_option("--for-ip", target.ip, "IP address of a client")->type_name("ADDRESS");
+  group.add_flag("--each-user", target.default_user, "Default for each user that has no quota")
+      ->excludes(user);
+  group
+      .add_flag("--each-client-id", target.default_client_id, "Default for each client ID that has no quota")
       ->excludes(client);
-  group.add_flag("--each-ip", target.default_ip, "Each address without a quota of its own")->excludes(ip);
+  group.add_flag("--each-ip", target.default_ip, "Default for each IP address that has no quota")
+      ->excludes(ip);
   group.require_option();
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show old and new values");
 }
@@ -27,12 +31,12 @@ void add_quota_commands(CLI::App& program, Session& session) {
 
   bind(*quota.add_subcommand("list", "List all quotas")->alias("ls"), session, quota_list, print_quota_list);
 
-  CLI::App& show = *quota.add_subcommand("show", "Show which quotas count for a client");
+  CLI::App& show = *quota.add_subcommand("show", "Show which quotas apply to a client");
   auto& showing = bind(show, session, quota_show, print_client_quotas);
-  show.add_option("--for-user", showing.user, "Its user; default: ANONYMOUS")->type_name("NAME");
-  show.add_option("--for-client-id", showing.client_id, "Its client id")->type_name("ID");
+  show.add_option("--for-user", showing.user, "User of the client; default: ANONYMOUS")->type_name("NAME");
+  show.add_option("--for-client-id", showing.client_id, "Client ID")->type_name("ID");
 
-  CLI::App& set = *quota.add_subcommand("set", "Set quotas; each broker applies them by itself");
+  CLI::App& set = *quota.add_subcommand("set", "Set quotas; each broker enforces them separately");
   auto& setting = bind(set, session, quota_set, print_quota_changes);
   add_quota_change(set, setting);
   set.add_option("quotas", setting.items,

@@ -14,7 +14,7 @@ Result<std::vector<transport::Holder>> holders_of(const TlsInitOptions& options)
     size_t at = node.find('=');
     if (at == std::string::npos)
       return fail(Errc::kInvalidArgument,
-                  fmt::format("--node {} names no host; write NAME=HOST[,HOST...]", node));
+                  fmt::format("--node {} has no host; write NAME=HOST[,HOST...]", node));
     transport::Holder& holder = holders.emplace_back(transport::Holder{node.substr(0, at), {}});
     while (at != std::string::npos) {
       const size_t begin = at + 1;
@@ -47,16 +47,19 @@ void print_tls_settings(Output& out, const TlsInitOptions& options, const std::v
     std::vector<std::string> principals;
     for (size_t i = 1; i <= nodes; ++i) principals.push_back("User:" + files[i].subject);
     out.print(fmt::format(
-        "\n# On each node, with its own file.\n{}"
-        "# Only if nodes log in by certificate, not by SASL. super.users needs all nodes of the cluster.\n"
-        "ssl.client.auth=required\nsuper.users={}\n",
+        "\n"
+        "# On each node, with its own file.\n"
+        "{}# Only if nodes authenticate with certificates instead of SASL. List all nodes in super.users.\n"
+        "ssl.client.auth=required\n"
+        "super.users={}\n",
         store_settings(files[1], files[0]), fmt::join(principals, ";")));
   }
   if (!options.clients.empty()) {
     out.print(fmt::format("\n# On each client, with its own file.\nsecurity.protocol=SSL\n{}",
                           store_settings(files[1 + nodes], files[0])));
   }
-  out.print("\n# No node and no client needs ca.key. Keep it safe: it can sign for any name.\n");
+  out.print(
+      "\n# Nodes and clients do not need ca.key. Keep it safe: it can sign a certificate for any name.\n");
 }
 
 }  // namespace

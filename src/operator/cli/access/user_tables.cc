@@ -23,7 +23,7 @@ void print_user_list(Output& out, const std::vector<UserCredential>& credentials
   Table table({"USER", "MECHANISM", "ITERATIONS", "NOTE"});
   for (const auto& [name, mechanism, iterations, used_by_nodes] : credentials)
     table.add({name, mechanism, std::to_string(iterations),
-               used_by_nodes == true ? "nodes log in as this user" : "-"});
+               used_by_nodes == true ? "nodes authenticate as this user" : "-"});
   print_rows(out, table);
 }
 

@@ -13,13 +13,16 @@ void add_id(CLI::App& command, const std::string& name, int32_t& id, const std::
 
 void add_can_stop(CLI::App& broker, Session& session) {
   CLI::App& command = *broker.add_subcommand(
-      "can-stop", "Say whether a broker can stop now, or which partitions and voters would suffer");
+      "can-stop", "Check whether a broker can be stopped safely, and list the partitions and voters at risk");
   auto& options = bind(command, session, broker_can_stop, print_stop_verdict);
-  add_id(command, "broker", options.broker, "Broker, or node that is only a controller");
-  command.add_option("-w,--wait", options.wait, "Wait up to this long for a yes, such as 30s or 5m")
+  add_id(command, "broker", options.broker, "ID of a broker or dedicated controller");
+  command
+      .add_option("-w,--wait", options.wait,
+                  "Wait up to this long until it is safe to stop, such as 30s or 5m")
       ->type_name("DURATION");
-  command.add_flag("--no-start-check", options.no_start_check,
-                   "Do not ask whether it would come back with its files as they are now");
+  command.add_flag(
+      "--no-start-check", options.no_start_check,
+      "Skip the check that the broker can restart with its current configuration and certificates");
 }
 
 void add_drain_options(CLI::App& command, BrokerDrainOptions& options, const std::string& broker) {
@@ -29,7 +32,7 @@ void add_drain_options(CLI::App& command, BrokerDrainOptions& options, const std
 
 void add_drains(CLI::App& broker, Session& session) {
   CLI::App& drain = *broker.add_subcommand(
-      "drain", "Let other brokers lead all partitions, and place no new replicas on this broker");
+      "drain", "Move all partition leadership off a broker, and place no new replicas on it");
   add_drain_options(drain, bind(drain, session, broker_drain, print_started_moves<BrokerDrainOptions>),
                     "Broker to drain");
   CLI::App& undrain =
@@ -46,21 +49,21 @@ void add_move_options(CLI::App& command, BrokerMoveOptions& options) {
 void add_moves(CLI::App& broker, Session& session) {
   CLI::App& decommission = *broker.add_subcommand(
       "decommission",
-      "Move all replicas of a broker to others and take its vote; once it is stopped, remove it");
+      "Move all replicas off a broker and remove it from the voters; once it is stopped, unregister it");
   auto& leaving = bind(decommission, session, run_broker_decommission);
   add_id(decommission, "broker", leaving.broker, "Broker to remove");
   add_move_options(decommission, leaving);
   CLI::App& replace = *broker.add_subcommand("replace", "Move all replicas of a broker to another one");
   auto& replaced = bind(replace, session, run_broker_replace);
   add_id(replace, "broker", replaced.broker, "Broker to replace");
-  add_id(replace, "successor", replaced.successor, "Broker that takes its replicas");
+  add_id(replace, "successor", replaced.successor, "Broker that receives the replicas");
   add_move_options(replace, replaced);
 }
 
 void add_logs(CLI::App& broker, Session& session) {
   CLI::App& logs =
       *broker.add_subcommand("logs", "List the replicas of a broker, with their directories and sizes");
-  add_id(logs, "broker", bind(logs, session, broker_logs, print_replica_logs).broker, "Broker to ask");
+  add_id(logs, "broker", bind(logs, session, broker_logs, print_replica_logs).broker, "Broker ID");
   CLI::App& move =
       *broker.add_subcommand("move-log", "Move a replica to another log directory of its broker");
   auto& options = bind(move, session, broker_move_log, print_nothing<LogMove, BrokerMoveLogOptions>);
@@ -78,8 +81,8 @@ void add_logs(CLI::App& broker, Session& session) {
 void add_broker_commands(CLI::App& program, Session& session) {
   CLI::App& broker = *program.add_subcommand("broker", "List brokers, and take them in and out of service");
   broker.require_subcommand(1);
-  bind(*broker.add_subcommand("list", "List all brokers, also those that are not running"), session,
-       broker_list, print_brokers);
+  bind(*broker.add_subcommand("list", "List all brokers, including stopped ones"), session, broker_list,
+       print_brokers);
   add_can_stop(broker, session);
   add_drains(broker, session);
   add_moves(broker, session);

@@ -13,9 +13,9 @@ void add_cluster_commands(CLI::App& program, Session& session) {
             ->alias("metadata")
             ->alias("status"),
        session, cluster_info, print_cluster_info);
-  CLI::App& health = *cluster.add_subcommand(
-      "health",
-      "Check that clients can read and write, replicas are in sync, voters work and disks have room");
+  CLI::App& health = *cluster.add_subcommand("health",
+                                             "Check that clients can read and write, replicas are in sync, "
+                                             "controllers work and disks have free space");
   health
       .add_option("-w,--wait", bind(health, session, cluster_health, print_health).wait,
                   "Wait up to this long for the cluster to become healthy, such as 30s or 5m")
@@ -23,11 +23,12 @@ void add_cluster_commands(CLI::App& program, Session& session) {
   CLI::App& feature =
       *cluster.add_subcommand("set-feature", "Change the level of a feature, such as metadata.version");
   auto& options = bind(feature, session, cluster_set_feature, print_nothing);
-  feature.add_option("name", options.name, "Feature, as cluster info lists it")
+  feature.add_option("name", options.name, "Feature name, as listed by 'cluster info'")
       ->type_name("NAME")
       ->required();
   feature.add_option("level", options.level, "New level")->type_name("N")->check(at_least(0))->required();
-  feature.add_flag("--downgrade", options.downgrade, "Lower the level, if no metadata is lost by that");
+  feature.add_flag("--downgrade", options.downgrade,
+                   "Allow a lower level, provided that no metadata is lost");
 }
 
 }  // namespace tributary::cli

@@ -20,7 +20,9 @@ void add_feature_change(CLI::App& command, Session& session, bool downgrade) {
       ->type_name("NAME=LEVEL")
       ->required(downgrade);
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only check the change");
-  if (downgrade) command.add_flag("--force", options.force, "Also if groups with members use the protocol");
+  if (downgrade)
+    command.add_flag("--force", options.force,
+                     "Downgrade even if groups with active members use the protocol");
 }
 
 }  // namespace
@@ -32,10 +34,11 @@ void add_feature_commands(CLI::App& program, Session& session) {
        print_feature_list);
   add_feature_change(
       *feature.add_subcommand(
-          "upgrade", "Raise levels; by default, turn on the new protocols of groups and transactions"),
+          "upgrade", "Raise feature levels; by default, enable the new group and transaction protocols"),
       session, false);
-  add_feature_change(*feature.add_subcommand("downgrade", "Lower levels, if no metadata is lost by that"),
-                     session, true);
+  add_feature_change(
+      *feature.add_subcommand("downgrade", "Lower feature levels, provided that no metadata is lost"),
+      session, true);
 }
 
 }  // namespace tributary::cli

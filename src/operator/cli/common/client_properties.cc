@@ -41,8 +41,8 @@ std::string escaped_property(std::string_view text, bool is_key) {
 Status refuse_unsupported_properties(const ClientProperties& properties) {
   if (value_of(properties, "enable.ssl.certificate.verification") == "false")
     return fail(Errc::kInvalidArgument,
-                "enable.ssl.certificate.verification=false is not supported; name the certificate of the "
-                "brokers' authority in ssl.ca.location");
+                "enable.ssl.certificate.verification=false is not supported; set ssl.ca.location to the "
+                "brokers' CA certificate");
   if (!value_of(properties, "ssl.crl.location").empty())
     return fail(Errc::kInvalidArgument, "ssl.crl.location is not supported; remove it");
   for (const auto& [key, value] : properties) {
@@ -96,7 +96,8 @@ Status add_password_options(const ClientProperties& properties, const AskPasswor
   if (const std::string user = value_of(properties, "sasl.username"); !user.empty())
     options["username"] = user;
   if (!options.contains("username"))
-    return fail(Errc::kInvalidArgument, "the login needs a user: give --user, or set sasl.jaas.config");
+    return fail(Errc::kInvalidArgument,
+                "SASL authentication needs a user: give --user, or set sasl.jaas.config");
   if (const std::string file = value_of(properties, kPasswordFileKey); !file.empty()) {
     TRIBUTARY_ASSIGN(options["password"], read_password(file));
   } else if (properties.contains("sasl.password")) {

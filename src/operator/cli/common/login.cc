@@ -33,7 +33,7 @@ Status apply_sasl_options(const LoginOptions& options, ClientProperties& propert
   const std::string mechanism = to_upper(options.mechanism);
   if (!options.user.empty() && (mechanism == "GSSAPI" || mechanism == "OAUTHBEARER"))
     return fail(Errc::kInvalidArgument,
-                "with GSSAPI and OAUTHBEARER, the ticket or token names the user; leave out --user");
+                "with GSSAPI and OAUTHBEARER, the user comes from the ticket or token; omit --user");
   // The password of one user is never sent in the name of another.
   if (!options.user.empty() && options.user != user_of(properties)) {
     const std::string before = to_upper(value_of(properties, "sasl.mechanism"));
@@ -43,9 +43,7 @@ Status apply_sasl_options(const LoginOptions& options, ClientProperties& propert
   }
   if (!mechanism.empty()) properties["sasl.mechanism"] = mechanism;
   if (options.password_file.empty()) return {};
-  if (user_of(properties).empty())
-    return fail(Errc::kInvalidArgument,
-                "--password-file has the password for logging in, so it needs --user");
+  if (user_of(properties).empty()) return fail(Errc::kInvalidArgument, "--password-file needs --user");
   properties.erase("sasl.password");
   properties[kPasswordFileKey] = options.password_file;
   return {};
@@ -104,7 +102,7 @@ Result<client::Security> security_from(const config::SecuritySettings& settings)
 
 Result<std::string> ask_for_password(const std::string& user) {
   if (std::string password = environment_variable(kPasswordVariable); !password.empty()) return password;
-  return prompt_password(fmt::format("Password of {}: ", printable(user)),
+  return prompt_password(fmt::format("Password for {}: ", printable(user)),
                          fmt::format("give --password-file, or set {}", kPasswordVariable));
 }
 

@@ -50,7 +50,7 @@ Result<std::string> prompt_password(std::string_view prompt, std::string_view ad
   termios quiet = before;
   quiet.c_lflag = (quiet.c_lflag & ~tcflag_t{ECHO}) | ECHONL;
   if (tcsetattr(terminal.get(), TCSAFLUSH, &quiet) != 0)
-    return fail(Errc::kInvalidArgument, fmt::format("the terminal would show the password; {}", advice));
+    return fail(Errc::kInvalidArgument, fmt::format("cannot hide the password on this terminal; {}", advice));
   static_cast<void>(::write(terminal.get(), prompt.data(), prompt.size()));
   auto typed = read_one_line(terminal.get());
   tcsetattr(terminal.get(), TCSANOW, &before);

@@ -57,8 +57,8 @@ std::vector<std::string> Profiles::names() const {
 Result<std::filesystem::path> Profiles::path_of(const std::string& name) const {
   if (!is_profile_name(name))
     return fail(Errc::kInvalidArgument,
-                fmt::format("'{}' is not the name of a profile: use letters and digits, and after the first "
-                            "of them also . _ -",
+                fmt::format("'{}' is not a valid profile name: start with a letter or digit, and use only "
+                            "letters, digits, '.', '_' and '-'",
                             name));
   if (directory_.empty()) return fail(Errc::kInvalidArgument, "profiles need $HOME or $XDG_CONFIG_HOME");
   return directory_ / fmt::format("{}{}", name, kProfileSuffix);

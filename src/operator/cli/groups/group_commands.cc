@@ -51,7 +51,7 @@ void add_group_queries(CLI::App& group, Session& session) {
   list.add_option("--types,--type", listing.types,
                   "List only groups of these types: classic, consumer, share, streams")
       ->type_name("LIST");
-  list.add_flag("--lag", listing.lag, "Also measure the lag of each group, and say why it is behind");
+  list.add_flag("--lag", listing.lag, "Also show the lag of each group, and its cause");
 
   CLI::App& describe = *group.add_subcommand("describe", "Show members, offsets and lag of groups");
   auto& options = bind(describe, session, run_group_describe);
@@ -76,14 +76,15 @@ void add_deletes(CLI::App& group, Session& session) {
 }
 
 void add_seek(CLI::App& group, Session& session) {
-  CLI::App& command = *group.add_subcommand("seek", "Change the offsets of a group that has no members")
-                           ->alias("reset-offsets");
+  CLI::App& command =
+      *group.add_subcommand("seek", "Reset the offsets of a group that has no active members")
+           ->alias("reset-offsets");
   auto& options = bind(command, session, run_group_seek);
   command.add_option("group,--group", options.group, "The group")->type_name("GROUP")->required();
   CLI::App& target = *command.add_option_group("target", "New position");
   target
       .add_option("--to", options.to,
-                  "start, end, or a time: @-1h, 2024-05-01T10:00:00Z, seconds, milliseconds")
+                  "start, end, or a time: @-1h, 2024-05-01T10:00:00Z, or Unix seconds or milliseconds")
       ->type_name("start|end|TIME");
   target
       .add_option("--to-file,--from-file", options.to_file,
@@ -106,16 +107,18 @@ void add_seek(CLI::App& group, Session& session) {
 }
 
 void add_restore(CLI::App& group, Session& session) {
-  CLI::App& command =
-      *group.add_subcommand("restore", "Commit the offsets that the archive has, where groups have none");
+  CLI::App& command = *group.add_subcommand(
+      "restore", "Restore consumer group offsets from the archive; existing offsets are kept");
   auto& options = bind(command, session, group_restore, print_restored_offsets);
   command.add_option("group", options.groups.names, "Groups as regular expressions; default: all")
       ->type_name("REGEX");
-  command.add_option("--cluster", options.cluster, "Id of the cluster that archived them; default: this one")
+  command
+      .add_option("--cluster", options.cluster,
+                  "ID of the cluster that wrote the archive; default: this cluster")
       ->type_name("ID");
   command
       .add_option("--since", options.since,
-                  "Leave out offsets committed before; default: 7 days before the last")
+                  "Skip offsets committed before this time; default: 7 days before the last archived commit")
       ->type_name("TIME");
 }
 

@@ -41,7 +41,8 @@ void print_group_members(Output& out, const DescribedGroup& d) {
       assignment += fmt::format(" (tasks {})", fmt::join(member.active_tasks, ","));
     if (!member.standby_tasks.empty())
       assignment += fmt::format(" (standby {})", fmt::join(member.standby_tasks, ","));
-    if (member.epoch == kEpochOfStoppedStaticMember) assignment += " (stopped; kept until its session ends)";
+    if (member.epoch == kEpochOfStoppedStaticMember)
+      assignment += " (stopped; kept until its session times out)";
     table.add({member.id, member.instance_id.value_or("-"), member.client_id, member.host,
                assignment.empty() ? "-" : assignment});
   }

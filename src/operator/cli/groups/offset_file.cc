@@ -31,7 +31,7 @@ Result<std::map<std::pair<std::string, int32_t>, Offset>> parse_offset_file(std:
     if (!partition || *partition < 0 || !offset || *offset < 0) return bad();
     if (offsets.try_emplace({words[0], *partition}, *offset).first->second != *offset)
       return fail(Errc::kInvalidArgument,
-                  fmt::format("line {}: {} partition {} has another offset in an earlier line", number,
+                  fmt::format("line {}: {} partition {} has a different offset on an earlier line", number,
                               words[0], *partition));
   }
   return offsets;

@@ -38,7 +38,7 @@ Status run_replay(Session& session, const ReplayOptions& options) {
 }
 
 void add_link_dry_run(CLI::App& command, bool& dry_run) {
-  command.add_flag("-d,--dry,--dry-run", dry_run, "Only say what would happen; change nothing");
+  command.add_flag("-d,--dry,--dry-run", dry_run, "Only show what would happen; change nothing");
 }
 
 void add_name(CLI::App& command, std::string& name) {
@@ -54,23 +54,24 @@ void add_definition(CLI::App& command, LinkFileOptions& options) {
       ->delimiter(',')
       ->allow_extra_args(false);
   command
-      .add_option(
-          "--credentials", options.credentials,
-          "TLS and login at the source, as the brokers' files define them in tributary.credentials.NAME")
+      .add_option("--credentials", options.credentials,
+                  "Name of the TLS and SASL settings for the source, defined as tributary.credentials.NAME "
+                  "in the brokers' configuration file")
       ->type_name("NAME");
   add_list(command, "-t,--topic", options.topics, "REGEX",
            "Source topics to copy; must match the whole name");
-  add_list(command, "--exclude", options.exclude, "REGEX", "Source topics to leave out");
+  add_list(command, "--exclude", options.exclude, "REGEX", "Source topics to exclude");
   command
       .add_option("--mode", options.mode,
-                  "mirror (default): exact copies; gather: merge topics, with an optional filter")
+                  "mirror (default): exact copies; gather: merge records into an aggregate topic, with an "
+                  "optional filter")
       ->type_name("mirror|gather")
       ->check(CLI::IsMember({"mirror", "gather"}).description(""));
   command.add_option("--into", options.into, "Topic name in this cluster; may contain {topic} and {link}")
       ->type_name("NAME");
   command
       .add_option("--filter", options.filter,
-                  "Copy only matching records, such as key == \"a\" (gather only)")
+                  "Copy only matching records, such as key == \"a\" (mode gather only)")
       ->type_name("EXPRESSION");
   command.add_option("--start", options.start, "Where to start in a new source topic; default: earliest")
       ->type_name("earliest|latest|TIME");
@@ -92,58 +93,60 @@ void add_change(CLI::App& link, Session& session, const std::string& verb, const
 }  // namespace
 
 void add_link_commands(CLI::App& program, Session& session) {
-  CLI::App& link =
-      *program.add_subcommand("link", "Manage mirror links, which copy topics from other clusters");
+  CLI::App& link = *program.add_subcommand("link", "Manage links, which copy topics from other clusters");
   link.require_subcommand(1);
   bind_whole(*link.add_subcommand("list", "List links with their state and lag")->alias("ls"), session,
              link_list, print_links);
   CLI::App& describe = *link.add_subcommand("describe", "Show definition, topics and partitions of a link");
   add_name(describe, bind_whole(describe, session, link_describe, print_link).name);
-  CLI::App& create = *link.add_subcommand("create", "Start to copy topics from another cluster");
+  CLI::App& create =
+      *link.add_subcommand("create", "Create a link and start copying topics from another cluster");
   add_definition(create, bind(create, session, define_link<link_create>));
   CLI::App& alter = *link.add_subcommand("alter", "Replace the definition of a link")->alias("update");
   add_definition(alter, bind(alter, session, define_link<link_alter>));
-  add_change(link, session, "pause", "Stop copying until 'link resume'", link_pause);
-  add_change(link, session, "resume", "Continue a paused link or topic", link_resume);
+  add_change(link, session, "pause", "Pause copying until 'link resume'", link_pause);
+  add_change(link, session, "resume", "Resume a paused link or topic", link_resume);
   add_change(link, session, "promote", "Make mirrors writable once they have caught up with the source",
              link_promote);
-  add_change(link, session, "failover", "Make mirrors writable now, without the source", link_failover);
+  add_change(link, session, "failover", "Make mirrors writable immediately, without waiting for the source",
+             link_failover);
   CLI::App& back = *link.add_subcommand(
-      "failback", "Turn the old topics of this cluster into mirrors of their promoted copies");
+      "failback", "Turn this cluster's original topics into mirrors of their promoted copies");
   LinkFailbackOptions& failback = bind(back, session, link_failback, print_failback);
   add_name(back, failback.name);
   add_list(back, "-t,--topic", failback.topics, "TOPIC",
            "Only this topic, by its name in this cluster; default: all topics of the link");
   back.add_flag("-d,--dry,--dry-run", failback.dry_run,
                 "Only show which records would be removed from this cluster");
-  CLI::App& again =
-      *link.add_subcommand("rewind", "Copy source records again from an earlier position (gather only)");
+  CLI::App& again = *link.add_subcommand(
+      "rewind", "Copy source records again from an earlier position (aggregation flows only)");
   LinkRewindOptions& rewind = bind(again, session, link_rewind, print_rewind);
   add_name(again, rewind.name);
-  again.add_option("--flow", rewind.flow, "Flow of the definition; needed if several of them gather")
+  again
+      .add_option("--flow", rewind.flow, "Flow to rewind; required if the link has several aggregation flows")
       ->type_name("FLOW");
-  auto* time =
-      again.add_option("--to-time", rewind.time, "Start at the first record with this or a later timestamp");
+  auto* time = again.add_option("--to-time", rewind.time,
+                                "Start at the first record with a timestamp at or after this time");
   time->type_name("TIME");
   again.add_option("--to-offset", rewind.offset, "Start at the earliest or latest record of the source")
       ->type_name("earliest|latest")
       ->check(CLI::IsMember({"earliest", "latest"}).description(""))
       ->excludes(time);
   add_link_dry_run(again, rewind.dry_run);
-  CLI::App& waive =
-      *link.add_subcommand("waive", "Stop waiting for a dead source, or for topics that it has deleted");
+  CLI::App& waive = *link.add_subcommand(
+      "waive", "Stop waiting for a lost source cluster, or for topics that the source has deleted");
   LinkNameOptions& waived = bind(waive, session, link_waive, print_link_changes<LinkNameOptions>);
   add_name(waive, waived.name);
   add_link_dry_run(waive, waived.dry_run);
-  CLI::App& gone = *link.add_subcommand("delete", "Delete a link; copied topics stay");
+  CLI::App& gone = *link.add_subcommand("delete", "Delete a link; the copied topics are kept");
   LinkNameOptions& deleted = bind(gone, session, link_delete, print_link_changes<LinkNameOptions>);
   add_name(gone, deleted.name);
   add_link_dry_run(gone, deleted.dry_run);
 }
 
 void add_replay_command(CLI::App& program, Session& session) {
-  CLI::App& command =
-      *program.add_subcommand("replay", "Copy records of a span of time into another topic of the cluster");
+  CLI::App& command = *program.add_subcommand(
+      "replay", "Copy the records of a time range into another topic of the same cluster");
   ReplayOptions& options = bind(command, session, run_replay);
   command.add_option("topic,--topic", options.topic, "The topic to read")->type_name("TOPIC")->required();
   command.add_option("--into", options.into, "The topic to write to; it is created if it does not exist")
@@ -151,11 +154,12 @@ void add_replay_command(CLI::App& program, Session& session) {
       ->required();
   command
       .add_option("--from", options.from,
-                  "Copy only records with this or a later timestamp; default: from the first record")
+                  "Copy only records with a timestamp at or after this time; default: from the first record")
       ->type_name("TIME");
   command
-      .add_option("--to", options.until,
-                  "Copy only records with an earlier timestamp; default: all that the topic has now")
+      .add_option(
+          "--to", options.until,
+          "Copy only records with a timestamp before this time; default: up to the current end of the topic")
       ->type_name("TIME");
   command.add_option("--filter", options.filter, "Copy only matching records, such as key == \"a\"")
       ->type_name("EXPRESSION");
@@ -165,16 +169,17 @@ void add_replay_command(CLI::App& program, Session& session) {
       ->allow_extra_args(false);
   command
       .add_option("--partition-by", options.partition_by,
-                  "What chooses the partition of a copy; default: the first of these that applies")
+                  "Choose the target partition by dead-letter headers, source partition or key; default: the "
+                  "first that applies")
       ->type_name("headers|source|key");
   command
-      .add_option(
-          "--partitioner", options.partitioner,
-          "Hash the keys like Java clients or like librdkafka; default: what fits the target's records")
+      .add_option("--partitioner", options.partitioner,
+                  "Hash keys as Java clients (murmur2) or librdkafka (crc32) do; default: detected from "
+                  "existing records")
       ->type_name("murmur2|crc32");
   command.add_flag("--keep-timestamps", options.keep_timestamps,
-                   "Do not give the copies new timestamps; retention may delete them soon");
-  command.add_option("--name", options.name, "Name of the link that copies the records; default: made up")
+                   "Keep the original timestamps; retention may then delete the copies soon");
+  command.add_option("--name", options.name, "Name of the link that copies the records; default: generated")
       ->type_name("NAME");
   command.add_flag("-w,--wait", options.wait, "Wait until all records are copied, then delete the link");
   command.add_flag("-d,--dry,--dry-run", options.dry_run,

@@ -15,7 +15,7 @@ Result<config::Declarations> read_declarations(Report& report, const std::vector
   if (declarations) return declarations;
   for (const std::string& line : split(declarations.error().message, '\n')) report.note(printable(line));
   return fail(Errc::kInvalidArgument,
-              "nothing was changed; this command takes the files that brokers get with --config");
+              "nothing was changed; this command expects the YAML files that brokers read with --config");
 }
 
 void print_applied(Output& out, const std::vector<AppliedDifference>& differences,
@@ -28,7 +28,7 @@ void print_applied(Output& out, const std::vector<AppliedDifference>& difference
 Status apply_files(Session& session, const ApplyCommandOptions& options) {
   TRIBUTARY_ASSIGN(const auto declarations, read_declarations(session.report, options.files));
   if (declarations.size() == 0)
-    return fail(Errc::kInvalidArgument, "these files declare no topics, users, acls or quotas");
+    return fail(Errc::kInvalidArgument, "these files declare no topics, users, ACLs or quotas");
   TRIBUTARY_ASSIGN(const auto differences, apply_declarations(session, declarations, options));
   show_result(session, differences, options, print_applied);
   return {};
@@ -38,17 +38,19 @@ Status apply_files(Session& session, const ApplyCommandOptions& options) {
 
 void add_apply_command(CLI::App& program, Session& session) {
   CLI::App& apply = *program.add_subcommand(
-      "apply", "Create and change the topics, users, rules and quotas that files declare");
+      "apply", "Create and update the topics, users, ACLs and quotas declared in configuration files");
   auto& options = bind(apply, session, apply_files);
-  apply.add_option("files", options.files, "YAML files, such as those of the brokers, in their order")
+  apply
+      .add_option("files", options.files,
+                  "YAML configuration files, in the order in which the brokers read them")
       ->type_name("FILE")
       ->required();
   apply.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show the differences; change nothing");
-  apply.add_flag("--passwords", options.passwords, "Also set the passwords of users that exist");
-  apply.add_flag("--force", options.force,
-                 "Go on even if the nodes' own user gets another password, or loses rights");
-  apply.add_flag_callback(
-      "--json", [&session] { session.options.output = "json"; }, "The same as --output json");
+  apply.add_flag("--passwords", options.passwords, "Also set the passwords of existing users");
+  apply.add_flag(
+      "--force", options.force,
+      "Continue even if this changes the password of the nodes' own user, or removes its permissions");
+  apply.add_flag_callback("--json", [&session] { session.options.output = "json"; }, "Same as --output json");
 }
 
 }  // namespace tributary::cli

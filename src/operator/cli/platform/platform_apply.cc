@@ -51,7 +51,8 @@ Status apply_to_all(const GlobalOptions& options, std::vector<AppliedCluster>& c
           std::async(std::launch::async, [&, one = &cluster] { apply_to_cluster(options, *one, dry_run); }));
   }
   for (auto& answer : asked) answer.get();
-  if (Interrupt::signal() != 0) return fail(Errc::kCancelled, "interrupted; repeat the command for the rest");
+  if (Interrupt::signal() != 0)
+    return fail(Errc::kCancelled, "interrupted; run the command again to apply the remaining changes");
   return {};
 }
 

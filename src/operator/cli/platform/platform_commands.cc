@@ -7,31 +7,34 @@ namespace {
 
 // Returns --secrets.
 CLI::Option* add_platform_options(CLI::App& command, PlatformOptions& options, const std::string& secrets) {
-  command.add_option("file", options.file, "The description, such as config/platform.yaml")
+  command.add_option("file", options.file, "The platform file, such as config/platform.yaml")
       ->type_name("FILE")
       ->required();
   return command.add_option("--secrets", options.secrets, secrets)->type_name("DIR");
 }
 
 void add_platform_render(CLI::App& platform, Session& session) {
-  CLI::App& command =
-      *platform.add_subcommand("render", "Write the files for brokers, Marathon, Helm, Salt and Prometheus");
+  CLI::App& command = *platform.add_subcommand(
+      "render", "Generate the configuration files for brokers, Marathon, Helm, Salt and Prometheus");
   auto& options = bind(command, session, platform_render);
-  add_platform_options(command, options, "Write nothing unless this folder has all secrets");
-  command.add_option("--dir", options.directory, "Folder for the files")->type_name("DIR")->required();
-  command.add_flag("--check", options.check, "Write nothing, and fail if the folder differs");
+  add_platform_options(command, options, "Write nothing unless this directory contains all required secrets");
+  command.add_option("--dir", options.directory, "Output directory")->type_name("DIR")->required();
+  command.add_flag("--check", options.check,
+                   "Write nothing; fail if the files in the directory are not up to date");
   command.add_flag("--force", options.force, "Replace files that were edited by hand");
 }
 
 void add_platform_recover(CLI::App& platform, Session& session) {
-  CLI::App& command =
-      *platform.add_subcommand("recover", "Bring a lost cluster back from the archive, and then its links");
+  CLI::App& command = *platform.add_subcommand(
+      "recover", "Restore a lost cluster from the archive, and then recover its links");
   auto& options = bind(command, session, platform_recover);
-  add_platform_options(command, options, "Log in as admin with the secrets in this folder");
-  command.add_option("name", options.name, "The cluster, which has started empty")
+  add_platform_options(command, options, "Authenticate as admin with the secrets in this directory");
+  command
+      .add_option("name", options.name,
+                  "The cluster to recover, which must be running with empty data directories")
       ->type_name("NAME")
       ->required();
-  command.add_option("--cluster", options.cluster, "Id that the lost cluster had; default: the same")
+  command.add_option("--cluster", options.cluster, "Cluster ID of the lost cluster; default: the current ID")
       ->type_name("ID");
   command.add_flag("-d,--dry,--dry-run", options.dry_run,
                    "Only show what would be restored, and what is lost");
@@ -39,46 +42,48 @@ void add_platform_recover(CLI::App& platform, Session& session) {
 
 void add_platform_leftovers(CLI::App& platform, Session& session) {
   CLI::App& command = *platform.add_subcommand(
-      "leftovers", "Print the records that a recovered cluster has lost, but other clusters have");
+      "leftovers", "Print the records that a recovered cluster has lost but other clusters still have");
   auto& options = bind(command, session, platform_leftovers);
-  add_platform_options(command, options, "Log in as admin with the secrets in this folder");
+  add_platform_options(command, options, "Authenticate as admin with the secrets in this directory");
   command.add_option("name", options.name, "The cluster that was recovered")->type_name("NAME")->required();
 }
 
 void add_platform_secrets(CLI::App& platform, Session& session) {
-  CLI::App& command =
-      *platform.add_subcommand("secrets", "Create the passwords and certificates that are missing");
+  CLI::App& command = *platform.add_subcommand("secrets", "Generate missing passwords and certificates");
   auto& options = bind(command, session, platform_secrets);
-  add_platform_options(command, options, "Folder for the secrets")->required();
-  command.add_flag("--renew", options.renew, "Also issue all certificates again, for a year");
+  add_platform_options(command, options, "Directory for the secrets")->required();
+  command.add_flag("--renew", options.renew, "Also renew all certificates for one year");
 }
 
 void add_platform_apply(CLI::App& platform, Session& session) {
-  CLI::App& command =
-      *platform.add_subcommand("apply", "Change the topics, users, rules, quotas and links of all clusters");
+  CLI::App& command = *platform.add_subcommand(
+      "apply", "Apply the platform file's topics, users, ACLs, quotas and links to all clusters");
   auto& options = bind(command, session, platform_apply);
   add_platform_options(command, options,
-                       "Log in as admin, and create users, with the secrets in this folder");
+                       "Directory with the secrets, used to authenticate as admin and to create users");
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show the differences; change nothing");
 }
 
 void add_platform_status(CLI::App& platform, Session& session) {
-  CLI::App& command =
-      *platform.add_subcommand("status", "Show all clusters and links; fail unless all is well");
+  CLI::App& command = *platform.add_subcommand(
+      "status", "Show the state of all clusters and links; fail if any of them has a problem");
   auto& options = bind(command, session, platform_status);
-  add_platform_options(command, options,
-                       "Log in as admin with the secrets in this folder, in place of --user or a profile");
-  command.add_option("--wait", options.wait, "Wait this long until all is well")->type_name("DURATION");
-  command.add_flag("--strict", options.strict, "Also fail for each difference from the description");
+  add_platform_options(
+      command, options,
+      "Authenticate as admin with the secrets in this directory, instead of --user or a profile");
+  command
+      .add_option("--wait", options.wait, "Wait up to this long for all clusters and links to become healthy")
+      ->type_name("DURATION");
+  command.add_flag("--strict", options.strict, "Also fail on any difference from the platform file");
 }
 
 void add_platform_verify(CLI::App& platform, Session& session) {
   CLI::App& command = *platform.add_subcommand(
-      "verify", "Check that each record is once in its target and in the hourly files");
+      "verify", "Check that each record appears exactly once in its target topic and in the hourly files");
   auto& options = bind(command, session, platform_verify);
-  add_platform_options(command, options, "Log in as admin with the secrets in this folder");
-  command.add_option("--from", options.from, "Begin with the records of this time")->type_name("TIME");
-  command.add_option("--to", options.to, "End before the records of this time")->type_name("TIME");
+  add_platform_options(command, options, "Authenticate as admin with the secrets in this directory");
+  command.add_option("--from", options.from, "Check only records from this time on")->type_name("TIME");
+  command.add_option("--to", options.to, "Check only records before this time")->type_name("TIME");
   command.add_flag("--deep", options.deep, "Also read and compare all records and rows");
 }
 
@@ -86,7 +91,7 @@ void add_platform_verify(CLI::App& platform, Session& session) {
 
 void add_platform_commands(CLI::App& program, Session& session) {
   CLI::App& platform =
-      *program.add_subcommand("platform", "Deploy and watch several clusters by one description");
+      *program.add_subcommand("platform", "Deploy and monitor several clusters from one platform file");
   platform.require_subcommand(1);
   needs_no_cluster(platform, session);
   add_platform_render(platform, session);

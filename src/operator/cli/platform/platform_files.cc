@@ -51,29 +51,27 @@ void report_files(Report& report, const FileChanges& changes, FileAction action,
 }
 
 void report_refusals(Report& report, const FileChanges& changes) {
-  report_files(
-      report, changes, FileAction::kConflict,
-      "it was edited by hand, and the description changes it; move the edit into the description, or "
-      "repeat it after --force");
+  report_files(report, changes, FileAction::kConflict,
+               "the file was edited by hand, and rendering would overwrite the edit; move the edit into the "
+               "platform file, or use --force and then redo the edit");
   report_files(report, changes, FileAction::kOtherCluster,
-               "it has another cluster.id, and brokers refuse the data of another cluster; write that id "
-               "into the description, or give --force for a new cluster");
+               "the file has a different cluster.id, and brokers reject data from another cluster; put that "
+               "ID into the platform file, or use --force if this is a new cluster");
   for (const FileChange& change : changes) {
     if (change.action != FileAction::kLeftBehind) continue;
-    report.failure(
-        change.path,
-        fmt::format("the description has a new cluster in place of this one. If you have renamed it, write "
-                    "\"formerly: {}\" into it, so that it keeps its id, secrets and mirrors. If this "
-                    "one is gone, delete the file",
-                    std::filesystem::path(change.path).stem().string()));
+    report.failure(change.path,
+                   fmt::format("the platform file has a new cluster instead of this one. If you renamed the "
+                               "cluster, add \"formerly: {}\" to it, so that it keeps its ID, secrets and "
+                               "mirrors. If you removed the cluster, delete this file",
+                               std::filesystem::path(change.path).stem().string()));
   }
 }
 
 void report_differences(Report& report, const FileChanges& changes) {
-  report_files(report, changes, FileAction::kCreated, "it is missing");
-  report_files(report, changes, FileAction::kUpdated, "it differs from the description");
-  report_files(report, changes, FileAction::kEdited, "it was edited by hand");
-  report_files(report, changes, FileAction::kObsolete, "the description no longer has it");
+  report_files(report, changes, FileAction::kCreated, "the file is missing");
+  report_files(report, changes, FileAction::kUpdated, "the file does not match the platform file");
+  report_files(report, changes, FileAction::kEdited, "the file was edited by hand");
+  report_files(report, changes, FileAction::kObsolete, "the platform file no longer generates this file");
 }
 
 Status report_secrets(Session& session, const PlatformOptions& options,
@@ -82,8 +80,8 @@ Status report_secrets(Session& session, const PlatformOptions& options,
     session.report.failure(fmt::format("{}/{}", options.secrets, path), fault);
   if (!session.report.failed()) return {};
   return fail(Errc::kNotFound,
-              "correct these secrets; 'tributary platform secrets' creates those that are missing, and with "
-              "--renew all certificates");
+              "correct these secrets; 'tributary platform secrets' creates the missing ones, and with "
+              "--renew reissues all certificates");
 }
 
 }  // namespace
@@ -97,7 +95,7 @@ Result<platform::Description> read_description(Session& session, const PlatformO
     return *std::move(description);
   }
   for (const auto& [where, cause] : description.error()) session.report.failure(where, cause);
-  return fail(Errc::kInvalidArgument, "the description has errors; nothing was done");
+  return fail(Errc::kInvalidArgument, "the platform file has errors; nothing was done");
 }
 
 Status platform_render(Session& session, const PlatformRenderOptions& options) {
@@ -140,7 +138,8 @@ Status platform_secrets(Session& session, const PlatformSecretsOptions& options)
   if (checked || !changes.empty()) show_file_changes(session.out, changes);
   if (is_new)
     session.report.note(
-        "these are the secrets of a new platform; if it runs already, delete them and get its folder");
+        "generated secrets for a new platform; if the platform is already running, delete them and use its "
+        "existing secrets directory");
   return checked;
 }
 

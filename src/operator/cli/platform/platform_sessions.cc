@@ -11,14 +11,14 @@ Result<std::vector<Login>> platform_logins(const Session& session, const platfor
                                            const std::string& secrets) {
   if (!session.options.brokers.empty())
     return fail(Errc::kInvalidArgument,
-                "this command takes no --brokers; set \"bootstrap\" in the description");
+                "this command does not accept --brokers; set \"bootstrap\" in the platform file");
   const bool is_closed = description.clusters.front().is_closed();
   if (secrets.empty() || !is_closed) {
     TRIBUTARY_ASSIGN(const Login login,
                      find_login(session.options.login, Profiles::of_user(), ask_for_password));
     if (is_closed && !to_upper(login.settings.get("security.protocol")).ends_with("SSL"))
       return fail(Errc::kInvalidArgument,
-                  "the clusters need a login; give --secrets, or --user and --tls-ca");
+                  "the clusters require authentication; give --secrets, or --user and --tls-ca");
     return std::vector(description.clusters.size(), login);
   }
   std::vector<Login> logins;

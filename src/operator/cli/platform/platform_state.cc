@@ -34,8 +34,8 @@ void compare_topics(ClusterState& state) {
   }
   if (!missing.empty())
     state.faults.push_back(fmt::format(
-        "it lacks the topic {}; {}run 'tributary platform apply'", first_of(missing),
-        state.archive == "on" ? "if it was deleted, 'tributary restore' brings it back; otherwise " : ""));
+        "missing topic {}; {}run 'tributary platform apply'", first_of(missing),
+        state.archive == "on" ? "if it was deleted, 'tributary restore' restores it; otherwise " : ""));
 }
 
 // A link that does not run, and a cluster that could not be compared, have their faults already.
@@ -58,13 +58,16 @@ void compare_copies(const ClusterState& source, ClusterState& target) {
 
 void add_comparison(Session& session, const platform::Description& description, ClusterState& state) {
   auto comparison = compare_cluster(session, expected_of(description, *state.described));
-  if (!comparison) return state.faults.push_back("it cannot be compared: " + comparison.error().message);
+  if (!comparison)
+    return state.faults.push_back("cannot compare the cluster with the platform file: " +
+                                  comparison.error().message);
   state.comparison = *std::move(comparison);
   std::vector<Deviation>& deviations = state.comparison.deviations;
   for (const LinkStatus& link : std::span(state.links).subspan(state.described->links.size())) {
     if (!link.is_replay && link.name != link::kArchiveLink)
-      deviations.push_back({Deviation::Weight::kRemark, "link", link.name, "", link.state, "",
-                            fmt::format("describe it, or run 'tributary link delete {}'", link.name)});
+      deviations.push_back(
+          {Deviation::Weight::kRemark, "link", link.name, "", link.state, "",
+           fmt::format("add it to the platform file, or run 'tributary link delete {}'", link.name)});
   }
   for (const Deviation& deviation : deviations) {
     if (deviation.weight == Deviation::Weight::kFault) state.faults.push_back(deviation.text());
@@ -76,7 +79,8 @@ void add_link_states(Session& session, ClusterState& state) {
   if (!links) return state.faults.push_back("links: " + links.error().message);
   for (LinkStatus& link : state.links) {
     link.state = "missing";
-    link.reason = "the cluster does not have this link; give its brokers the rendered files";
+    link.reason =
+        "the cluster does not have this link; deploy the rendered configuration files to its brokers";
   }
   for (LinkStatus& link : *links) {
     const auto described = std::ranges::find(state.links, link.name, &LinkStatus::name);
@@ -91,8 +95,8 @@ Status fill_cluster_state(Session& session, const platform::Description& descrip
   const Metadata& metadata = state.health->metadata;
   TRIBUTARY_TRY(check_cluster_id(metadata, *state.described));
   if (std::ssize(metadata.brokers) < state.described->size.brokers)
-    state.faults.push_back(
-        fmt::format("{} of its {} brokers run", metadata.brokers.size(), state.described->size.brokers));
+    state.faults.push_back(fmt::format("{} of its {} brokers are running", metadata.brokers.size(),
+                                       state.described->size.brokers));
   if (!state.health->fault.empty()) state.faults.push_back(state.health->fault);
   add_link_states(session, state);
   add_archive_state(session, state);

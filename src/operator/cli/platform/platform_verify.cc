@@ -44,7 +44,7 @@ void show_audit(Output& out, const Json& audit, bool is_deep) {
     if (!table->empty()) out.print(table->to_string() + "\n");
   }
   const auto number = [&](const char* name) { return audit[name].get<int64_t>(); };
-  out.print(fmt::format("{} missing, {} doubled, {} parts unchecked; {} offsets are on their way{}\n",
+  out.print(fmt::format("{} missing, {} duplicated, {} parts unchecked; {} offsets are not copied yet{}\n",
                         number("missing"), number("doubled"), number("unchecked"), number("lag"),
                         is_deep ? "" : "; --deep also compares the records"));
 }

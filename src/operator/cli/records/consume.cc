@@ -144,7 +144,7 @@ class Printing {
     if (found == next_.end() || found->second <= end) return;
     report_.note(
         fmt::format("{} partition {} was read up to offset {}, but now ends at {}: it was truncated, or its "
-                    "topic was created again; continuing from there",
+                    "topic was recreated; continuing from there",
                     id.first, id.second, found->second, end));
     found->second = unflushed_[id] = end;
   }
@@ -234,8 +234,8 @@ void note_held_records(Session& session, const Metadata& topics, const Spans& sp
   for (const auto& [id, one] : stable.value_or(OffsetList{})) {
     if (one.offset < 0 || one.offset != spans.at(id).span.end || one.offset >= written[id].offset) continue;
     session.report.note(
-        fmt::format("{} partition {} is read up to offset {}, where an open transaction begins", id.first,
-                    id.second, one.offset));
+        fmt::format("{} partition {} is read only up to offset {}, where an open transaction begins",
+                    id.first, id.second, one.offset));
   }
 }
 
@@ -314,7 +314,7 @@ void report_recreated(Session& session, const std::vector<std::string>& names, c
   Interrupt::acknowledge();
   const auto now = session.cluster().until(std::chrono::steady_clock::now() + kLongest).metadata(names);
   if (!now) {
-    session.report.note(fmt::format("could not check whether a topic was created again while it was read: {}",
+    session.report.note(fmt::format("could not check whether a topic was recreated while it was read: {}",
                                     now.error().message));
     return;
   }
@@ -323,10 +323,9 @@ void report_recreated(Session& session, const std::vector<std::string>& names, c
     if (current == nullptr || current->error != wire::ErrorCode::kNone || current->id == topic.id) continue;
     session.report.failure(
         topic.name,
-        fmt::format(
-            "the topic was deleted and created again while it was read, so the group may skip records; "
-            "to read it from its start: tributary group seek {} --to start --topics {}",
-            shell_word(group), topic.name));
+        fmt::format("the topic was deleted and recreated while it was read, so the group may skip records; "
+                    "to read it from its start: tributary group seek {} --to start --topics {}",
+                    shell_word(group), topic.name));
   }
 }
 

@@ -115,7 +115,7 @@ Result<std::string> DeliveryFaults::explain_invalid_record(const std::string& to
   TRIBUTARY_ASSIGN(const std::string policy, topic_config(topic, "cleanup.policy"));
   const bool is_compacted = policy.find("compact") != std::string::npos;
   if (is_compacted && !has_key)
-    return std::string("the topic is compacted and takes no records without a key");
+    return std::string("the topic is compacted and rejects records without a key");
   std::vector<std::string> rules;
   for (const auto& [part, option] : {std::pair("key", "--key-subject"), std::pair("value", "--subject")}) {
     const std::string demand = topic_config(topic, fmt::format("schema.validation.{}", part)).value_or("");
@@ -142,7 +142,8 @@ Result<std::string> DeliveryFaults::explain_timestamp(const std::string& topic) 
 Result<std::string> DeliveryFaults::explain_topic(const std::string& topic) {
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster_.metadata(std::vector<std::string>{topic}));
   const TopicInfo* found = metadata.find(topic);
-  return std::string(found != nullptr && found->internal ? "only brokers write to an internal topic" : "");
+  return std::string(found != nullptr && found->internal ? "only brokers can write to an internal topic"
+                                                         : "");
 }
 
 Result<std::string> DeliveryFaults::explain_partition(const std::string& topic) {

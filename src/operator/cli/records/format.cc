@@ -44,7 +44,7 @@ class Parser {
   }
 
   Status parse_escape() {
-    if (text_.empty()) return bad("a backslash at the end; write \\\\ for one");
+    if (text_.empty()) return bad("the format ends with a backslash; write \\\\ for a literal backslash");
     const char c = take();
     constexpr std::string_view kNames = "ntr\\", kBytes = "\n\t\r\\";
     if (const size_t at = kNames.find(c); at != std::string_view::npos) return literal(kBytes[at]), Status{};
@@ -57,7 +57,7 @@ class Parser {
   }
 
   Status parse_field() {
-    if (text_.empty()) return bad("a percent sign at the end; write %% for one");
+    if (text_.empty()) return bad("the format ends with a percent sign; write %% for a literal percent sign");
     const char c = take();
     if (c == '%' || c == '{' || c == '}') return literal(c), Status{};
     if (fields_.find(c) == std::string_view::npos)

@@ -38,10 +38,11 @@ Status check_login(const KafkaContext& context, int error, std::string_view reas
     const auto features = cluster.features(broker.id);
     if (!features && features.error().code == Errc::kDenied) return tl::unexpected(features.error());
     if (features && error == RD_KAFKA_RESP_ERR__AUTHENTICATION && cannot_use_scram(context, *features))
-      return fail(Errc::kDenied,
-                  fmt::format("{}; note that Apache Kafka 4 refuses SCRAM from librdkafka before 2.6.1, and "
-                              "this is {}",
-                              reason, rd_kafka_version_str()));
+      return fail(
+          Errc::kDenied,
+          fmt::format(
+              "{}; note that Apache Kafka 4 rejects SCRAM from librdkafka before 2.6.1, and this is {}",
+              reason, rd_kafka_version_str()));
   }
   return {};
 }

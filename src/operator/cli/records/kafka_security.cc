@@ -52,7 +52,8 @@ Status add_kafka_sasl(const config::SecuritySettings& from, KafkaSecurity& to) {
   TRIBUTARY_ASSIGN(const sasl::JaasModule module, sasl::parse_jaas_module(from.get("sasl.jaas.config")));
   if (to_upper(value_of(module.options, "tokenauth")) == "TRUE")
     return fail(Errc::kInvalidArgument,
-                "produce and consume cannot log in with a delegation token, because librdkafka cannot");
+                "produce and consume cannot authenticate with a delegation token, because librdkafka does "
+                "not support it");
   if (mechanism == "GSSAPI") {
     add_kafka_kerberos(from, module.options, to);
   } else if (mechanism != "OAUTHBEARER") {

@@ -190,9 +190,9 @@ Result<bool> send_all(const ProduceOptions& options, const Additions& additions,
     OutgoingRecord record = to_record(options, additions.headers, std::move(**read));
     TRIBUTARY_TRY(encode_parts(additions, reader.unit(), record));
     if (record.topic.empty())
-      return fail(Errc::kCorruption, fmt::format("{} {} names no topic", reader.unit(), record.number));
+      return fail(Errc::kCorruption, fmt::format("{} {} has no topic", reader.unit(), record.number));
     if (options.keep_partitions && record.partition < 0)
-      return fail(Errc::kCorruption, fmt::format("{} {} names no partition", reader.unit(), record.number));
+      return fail(Errc::kCorruption, fmt::format("{} {} has no partition", reader.unit(), record.number));
     TRIBUTARY_ASSIGN(const bool known, topics.contains(record.topic));
     if (!known) return false;
     producer.send(record);
@@ -224,7 +224,7 @@ Status produce(Session& session, const ProduceOptions& options) {
   TRIBUTARY_ASSIGN(Format report, parse_format(options.report, kReportFields));
   TRIBUTARY_ASSIGN(const Additions additions, additions_of(session, options));
   if (options.keep_partitions && !reads_json(options))
-    return fail(Errc::kInvalidArgument, "--keep-partitions needs --format json; other formats have %p");
+    return fail(Errc::kInvalidArgument, "--keep-partitions needs --format json; in other formats, use %p");
   TRIBUTARY_ASSIGN(Settings settings, settings_of(options, session.cluster().timeout_ms()));
   TRIBUTARY_TRY(session.cluster().controller());  // its error says more than librdkafka's error
   KnownTopics topics(session, options.auto_create);
@@ -234,7 +234,7 @@ Status produce(Session& session, const ProduceOptions& options) {
     limit_batches(session.cluster(), options.topic, settings);
   } else if (!reads_json(options) &&
              std::ranges::none_of(format, [](const FormatToken& token) { return token.field == 't'; })) {
-    return fail(Errc::kInvalidArgument, "no topic: name one, or use %t in --format");
+    return fail(Errc::kInvalidArgument, "no topic given; specify one, or use %t in --format");
   }
   TRIBUTARY_ASSIGN(const auto wakeup, Wakeup::create());
 

@@ -53,11 +53,11 @@ std::optional<schema::Decoded> RecordDecoding::noted(std::optional<schema::Decod
                                      record.partition, record.offset, text, detail));
   };
   if (!decoded->why_not.empty())
-    note(fmt::format("schema {} does not decode the {}: ", schema::to_text(*decoded->name), part),
+    note(fmt::format("schema {} cannot decode the {}: ", schema::to_text(*decoded->name), part),
          decoded->why_not);
   if (guesses_ && decoded->by != By::kNothing)
     note(fmt::format("the {} is shown as {}, which is a guess", part,
-                     decoded->by == By::kInteger ? "an integer" : "Protobuf's fields"),
+                     decoded->by == By::kInteger ? "an integer" : "raw Protobuf fields"),
          "; --no-decode prints the bytes");
   return decoded;
 }
@@ -68,14 +68,13 @@ Result<RecordEncoding> RecordEncoding::open(Session& session, const SchemaChoice
   EncodingOptions options{.subject = choice.subject, .message = choice.message};
   if (choice.subject.empty() && choice.id.empty()) {
     if (choice.message.empty()) return encoding;
-    return fail(Errc::kInvalidArgument, "the name of a message needs a subject or the id of a schema");
+    return fail(Errc::kInvalidArgument, "a Protobuf message type needs a subject or a schema ID");
   }
   if (choice.subject.empty() && !topic.empty()) options.subject = schema::subject_of(topic, part);
   if (!choice.id.empty() && choice.id != "topic") {
     options.id = parse_number<int32_t>(choice.id).value_or(-1);
     if (options.id <= 0)
-      return fail(Errc::kInvalidArgument,
-                  fmt::format("'{}' is neither the id of a schema nor 'topic'", choice.id));
+      return fail(Errc::kInvalidArgument, fmt::format("'{}' is neither a schema ID nor 'topic'", choice.id));
   }
   TRIBUTARY_ASSIGN(encoding.encoder_, SchemaEncoder::open(session, options));
   return encoding;

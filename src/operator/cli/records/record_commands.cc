@@ -16,16 +16,16 @@ void add_schema_choice(CLI::App& command, SchemaChoice& choice, std::string_view
   command
       .add_option(
           fmt::format("--{}subject", key), choice.subject,
-          fmt::format("Read each {} as JSON, and encode it by the latest schema of this subject", part))
+          fmt::format("Read each {} as JSON, and encode it with the latest schema of this subject", part))
       ->type_name("SUBJECT");
   command
       .add_option(
           fmt::format("--schema-{}id", key), choice.id,
-          fmt::format("The same with the schema of this id; 'topic' means the subject TOPIC-{}", part))
+          fmt::format("Encode with the schema that has this ID; 'topic' means the subject TOPIC-{}", part))
       ->type_name("ID");
   command
       .add_option(fmt::format("--{0}message,--schema-{0}type", key), choice.message,
-                  fmt::format("Protobuf's message for each {}; default: the first one", part))
+                  fmt::format("Protobuf message type of each {}; default: the first one in the schema", part))
       ->type_name("NAME");
 }
 
@@ -53,11 +53,11 @@ void add_produce_command(CLI::App& program, Session& session) {
       ->check(at_least(0));
   command
       .add_flag("--keep-partitions", options.keep_partitions,
-                "With --format json: write to the partitions that the lines name")
+                "With --format json: write each record to the partition given in its line")
       ->excludes("--partition");
   command
       .add_option("--acks", options.acks,
-                  "Acknowledgements to wait for: all in-sync replicas (default), 1 (leader only) or 0 (none)")
+                  "Acknowledgments to wait for: all in-sync replicas (default), 1 (leader only) or 0 (none)")
       ->type_name("all|1|0")
       ->check(CLI::IsMember({"all", "-1", "1", "0"}).description(""));
   command
@@ -79,7 +79,7 @@ void add_produce_command(CLI::App& program, Session& session) {
       ->check(CLI::Range(1000, 1'000'000'000).description(""));
   command
       .add_option("--delivery-timeout", options.delivery_timeout,
-                  "Time limit for delivering a record; default: --timeout")
+                  "Timeout for delivering a record; default: --timeout")
       ->type_name("DURATION");
   add_schema_choice(command, options.value_schema, "value");
   add_schema_choice(command, options.key_schema, "key");
@@ -100,7 +100,7 @@ void add_consume_command(CLI::App& program, Session& session) {
   command.add_flag("--from-beginning")->description("Same as --offset start")->excludes("--offset");
   command
       .add_option("--filter", options.filter,
-                  "Print only records with these words, or with a condition such as 'price > 100'")
+                  "Print only records that contain these words, or match a condition such as 'price > 100'")
       ->type_name("FILTER");
   command
       .add_option("-p,--partitions,--partition", options.partitions,
@@ -118,16 +118,15 @@ void add_consume_command(CLI::App& program, Session& session) {
                    "Skip records of open and aborted transactions");
   command.add_flag_callback(
       "--decode,--use-schema-registry", [&options] { options.decode = true; },
-      "Print keys and values as JSON by their schemas; the default on a terminal");
-  command
-      .add_flag_callback(
-          "--no-decode", [&options] { options.decode = false; }, "Print the bytes as they are")
+      "Decode keys and values with their schemas and print them as JSON; the default on a terminal");
+  command.add_flag_callback(
+             "--no-decode", [&options] { options.decode = false; }, "Print the raw bytes")
       ->excludes("--decode");
   command.add_option("--rack", options.rack, "Prefer replicas in this rack")->type_name("RACK");
   command
       .add_flag("--share", options.share,
-                "The group is a share group: accept each record that is printed. The group's configs say "
-                "where it begins")
+                "Read as a member of a share group, and accept each printed record; the group's settings "
+                "determine where it starts")
       ->needs("--group")
       ->excludes("--offset", "--from-beginning", "--filter", "--partitions", "--read-committed", "--rack");
   command.footer(kFormats);

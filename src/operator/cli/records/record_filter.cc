@@ -29,7 +29,7 @@ Result<bool> RecordFilter::keeps(const RecordView& record, schema::Catalog& cata
 void RecordFilter::finish(ops::Report& report) const {
   if (unparsable_.count > 0)
     report.note(fmt::format(
-        "records left out because their values have no known schema and are not JSON: {}, such as {}",
+        "records skipped because their values have no known schema and are not JSON: {}, such as {}",
         unparsable_.count, unparsable_.example()));
 }
 

@@ -226,7 +226,7 @@ Result<InputRecord> RecordReader::parse_piece(std::string_view piece) const {
     if (token.width == 0 && i + 1 < format_.size()) size = piece.find(format_[i + 1].literal);
     if (size == std::string_view::npos)
       return bad(fmt::format("no {} after the {}", name_of(format_[i + 1].literal), name_of(token)));
-    if (size > piece.size()) return bad(fmt::format("it ends within the {}", name_of(token)));
+    if (size > piece.size()) return bad(fmt::format("the input ends within the {}", name_of(token)));
     if (!store(token, std::string(piece.substr(0, size)), record))
       return bad(
           fmt::format("'{}' is not a valid {}", piece.substr(0, std::min<size_t>(size, 40)), name_of(token)));
@@ -267,7 +267,7 @@ Result<std::string> RecordReader::read_exactly(size_t size) {
   if (size > max_bytes_) return too_long();
   std::string bytes(size, '\0');
   if (static_cast<size_t>(in_->sgetn(bytes.data(), static_cast<std::streamsize>(size))) != size)
-    return bad("the input ends in the middle of it");
+    return bad("the input ends in the middle of the record");
   return bytes;
 }
 
@@ -277,7 +277,7 @@ Result<std::string> RecordReader::read_until(std::string_view delimiter, EndOfIn
     const auto c = in_->sbumpc();
     if (c == std::streambuf::traits_type::eof()) {
       if (end == EndOfInput::kAllowed) return bytes;
-      return bad("the input ends in the middle of it");
+      return bad("the input ends in the middle of the record");
     }
     bytes += static_cast<char>(c);
     if (!delimiter.empty() && bytes.back() == delimiter.back() && bytes.ends_with(delimiter)) {
@@ -290,7 +290,7 @@ Result<std::string> RecordReader::read_until(std::string_view delimiter, EndOfIn
 
 Status RecordReader::read_literal(std::string_view literal) {
   TRIBUTARY_ASSIGN(const std::string found, read_exactly(literal.size()));
-  if (found != literal) return bad(fmt::format("found {} in place of {}", name_of(found), name_of(literal)));
+  if (found != literal) return bad(fmt::format("found {} instead of {}", name_of(found), name_of(literal)));
   return {};
 }
 

@@ -104,7 +104,7 @@ class ShareReading {
     Status status = member_.keep_alive();
     const auto leaders = status ? member_.partitions_by_leader() : tl::unexpected(status.error());
     if (!leaders) return is_finished() ? Status() : outlast(leaders.error());
-    if (std::exchange(is_cut_off_, false)) session_.report.note("the brokers answer again");
+    if (std::exchange(is_cut_off_, false)) session_.report.note("the brokers are responding again");
     const int32_t wait_ms =
         is_idle_ && !leaders->empty() ? kWaitOfRoundMs / static_cast<int32_t>(leaders->size()) : 0;
     pause_ms_ = leaders->empty() ? kPauseMs : 0;

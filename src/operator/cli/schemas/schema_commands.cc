@@ -66,7 +66,7 @@ Status run_schema_check(Session& session, const WithSchemaFile<SchemaCheckOption
   TRIBUTARY_ASSIGN(const SchemaVerdict verdict, schema_check(session, options).map_error(as_failed_request));
   show_result(session, verdict, options, print_schema_verdict);
   if (!verdict.is_compatible)
-    session.report.failure(options.subject, "the registry would refuse this schema");
+    session.report.failure(options.subject, "the registry would reject this schema");
   return {};
 }
 
@@ -89,7 +89,8 @@ CLI::Option* add_schema_version(CLI::App& command, const std::string& names, Num
   return command.add_option_function<std::string>(names, set, description)
       ->type_name("N")
       ->check([](const std::string& text) {
-        return parse_schema_version(text) ? std::string() : "expected a number from 1 on, or latest";
+        return parse_schema_version(text) ? std::string()
+                                          : "expected a version number of at least 1, or latest";
       });
 }
 
@@ -104,37 +105,37 @@ void add_schema_file(CLI::App& command, WithSchemaFile<Options>& options) {
   command.add_option("file,--schema", options.file, "File with the schema; - is standard input")
       ->type_name("FILE")
       ->required();
-  command.add_option("--type", options.type_name, "Type of the schema; default: what its text looks like")
+  command.add_option("--type", options.type_name, "Type of the schema; default: detected from its text")
       ->type_name("avro|protobuf|json")
       ->check(CLI::IsMember({"avro", "protobuf", "json"}, CLI::ignore_case).description(""));
   add_list(command, "--reference,--references", options.reference_texts, "NAME:SUBJECT:VERSION",
-           "Where the schema's import, $ref or named type NAME is registered");
+           "Subject and version of a schema that this one refers to as NAME (an import, $ref or named type)");
 }
 
 void add_schema_reads(CLI::App& schema, Session& session) {
   CLI::App& list = *schema.add_subcommand("list", "List the subjects, or the versions of one");
   auto& listed = bind(list, session, run_schema_list);
-  list.add_option("--prefix", listed.prefix, "Only subjects that begin with this")
+  list.add_option("--prefix", listed.prefix, "List only subjects with this prefix")
       ->type_name("TEXT")
       ->excludes(add_subject(list, listed.subject, "List the versions of this subject"));
-  list.add_flag("--deleted", listed.deleted, "Also list what is softly deleted");
+  list.add_flag("--deleted", listed.deleted, "Also list soft-deleted subjects and versions");
 
   CLI::App& get = *schema.add_subcommand("get", "Print a schema");
   auto& got = bind(get, session, schema_get, print_schema);
   add_subject(get, got.subject);
-  get.add_option("--id", got.id, "The schema with this id")
+  get.add_option("--id", got.id, "Print the schema with this ID")
       ->type_name("ID")
       ->check(at_least(0))
       ->excludes(
           add_schema_version(get, "version,--schema-version", got.version, "The version; default: latest"));
-  get.add_flag("--deleted", got.deleted, "Also find a version that is softly deleted");
-  get.add_flag("--print-schema")->description("Has no effect; rpk needs it");
+  get.add_flag("--deleted", got.deleted, "Also find soft-deleted versions");
+  get.add_flag("--print-schema")->description("Has no effect; accepted for compatibility with rpk");
 
   CLI::App& diff = *schema.add_subcommand("diff", "Show the differences between two versions");
   auto& compared = bind(diff, session, schema_diff, print_schema_diff);
   add_subject(diff, compared.subject)->required();
   add_schema_version(diff, "from,--from", compared.from,
-                     "The older version; default: the one before the newer");
+                     "The older version; default: the version before --to");
   add_schema_version(diff, "to,--to", compared.to, "The newer version; default: latest");
 }
 
@@ -143,11 +144,11 @@ void add_schema_changes(CLI::App& schema, Session& session) {
   auto& added = bind(add, session, run_schema_register);
   add_schema_file(add, added);
   add.add_flag("--normalize", added.normalize,
-               "Let the order and spelling of declarations make no difference");
+               "Normalize the schema, so that the order and spelling of declarations do not matter");
   add.add_flag("-d,--dry,--dry-run", added.dry_run, "Only check the schema; change nothing");
 
-  CLI::App& check =
-      *schema.add_subcommand("check", "Say whether a schema is compatible; exits with 1 if not");
+  CLI::App& check = *schema.add_subcommand(
+      "check", "Check whether a schema is compatible; exit with status 1 if it is not");
   auto& checked = bind(check, session, run_schema_check);
   add_schema_file(check, checked);
   add_schema_version(check, "--schema-version", checked.version, "Compare with only this version");
@@ -158,15 +159,15 @@ void add_schema_changes(CLI::App& schema, Session& session) {
   add_subject(remove, removed.subject)->required();
   add_schema_version(remove, "version,--schema-version", removed.version, "Only this version");
   remove.add_flag("--permanent", removed.permanent,
-                  "Forget the schemas, so that their records cannot be decoded");
+                  "Delete the schemas permanently; records that use them can no longer be decoded");
   remove.add_flag("-d,--dry,--dry-run", removed.dry_run, "Only show what would be deleted");
 }
 
 void add_schema_setting(CLI::App& command, SchemaSettingOptions& options, const std::string& names,
                         const std::string& values) {
-  add_subject(command, options.subject, "The subject; without one: the default for all");
-  command.add_flag("--reset", options.reset, "Let the subject follow the default again")
-      ->excludes(command.add_option(names, options.value, "Change it to this")->type_name(values));
+  add_subject(command, options.subject, "The subject; omit it for the global default");
+  command.add_flag("--reset", options.reset, "Reset the subject to the global default")
+      ->excludes(command.add_option(names, options.value, "New value")->type_name(values));
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would change");
 }
 
@@ -178,14 +179,15 @@ void add_schema_commands(CLI::App& program, Session& session) {
   add_schema_reads(schema, session);
   add_schema_changes(schema, session);
 
-  CLI::App& config = *schema.add_subcommand("config", "Show or change the level of compatibility");
+  CLI::App& config = *schema.add_subcommand("config", "Show or change the compatibility level");
   add_schema_setting(config, bind(config, session, schema_config, print_schema_setting), "--set,--level",
                      "BACKWARD|FORWARD|FULL|NONE|BACKWARD_TRANSITIVE|FORWARD_TRANSITIVE|FULL_TRANSITIVE");
 
-  CLI::App& mode = *schema.add_subcommand("mode", "Show or change whether schemas may be registered");
+  CLI::App& mode = *schema.add_subcommand(
+      "mode", "Show or change the mode, which controls whether schemas can be registered");
   auto& modes = bind(mode, session, schema_mode, print_schema_setting);
   add_schema_setting(mode, modes, "--set,--mode", "READWRITE|READONLY|READONLY_OVERRIDE|IMPORT");
-  mode.add_flag("--force", modes.force, "Enter IMPORT although there are schemas");
+  mode.add_flag("--force", modes.force, "Switch to IMPORT even if schemas exist");
 }
 
 }  // namespace tributary::cli

@@ -19,7 +19,7 @@ Status read_segment_file(storage::FileSystem& fs, const std::string& path, const
   std::vector<uint8_t> bytes;
   for (uint64_t at = 0; at < size; at += bytes.size()) {
     const auto damaged = [&] {
-      return fail(Errc::kCorruption, fmt::format("{} is damaged at byte {}", path, at));
+      return fail(Errc::kCorruption, fmt::format("{} is corrupt at byte {}", path, at));
     };
     bytes.assign(wire::kBatchPrefixSize, 0);
     TRIBUTARY_TRY(file->read_at(at, bytes, storage::ReadMode::kBlocking));

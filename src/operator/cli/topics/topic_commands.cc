@@ -55,8 +55,7 @@ void add_topic_queries(CLI::App& topic, Session& session) {
   describe.add_flag("-a,--all-configs", options.all_configs,
                     "Include settings that have their default value");
 
-  CLI::App& clients =
-      *topic.add_subcommand("clients", "Show the groups that read a topic, and its producers");
+  CLI::App& clients = *topic.add_subcommand("clients", "Show the consumer groups and producers of a topic");
   auto& which = bind(clients, session, topic_clients, print_topic_clients);
   clients.add_option("topic,--topic", which.topic, "The topic")->type_name("TOPIC")->required();
 }
@@ -66,7 +65,7 @@ void add_delete(CLI::App& topic, Session& session) {
   auto& options = bind(command, session, topic_delete, print_deleted_topics);
   add_names_or_regex(command, options.topics);
   command.add_flag("--if-exists", options.if_exists, "Do not fail if a topic does not exist");
-  command.add_option("--topic-id", options.topic_id, "Delete the topic only if it still has this id")
+  command.add_option("--topic-id", options.topic_id, "Delete the topic only if it still has this ID")
       ->type_name("ID");
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would be lost");
 }
@@ -110,13 +109,13 @@ void add_partition_list(CLI::App& command, std::string& partitions) {
 
 void add_reassign(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand(
-      "reassign", "Change the number of replicas, or spread them over racks and brokers");
+      "reassign", "Change the replication factor, or reassign replicas across racks and brokers");
   auto& options = bind(command, session, run_topic_reassign);
   add_optional_names(command, options.topics);
   command.add_flag("-a,--all", options.all, "All topics, including internal ones");
   command
       .add_option("--replicas,--replication-factor", options.replicas,
-                  "Number of replicas of each partition; default: as many as now")
+                  "Number of replicas of each partition; default: unchanged")
       ->type_name("N")
       ->check(at_least(1));
   add_partition_list(command, options.partitions);
@@ -129,43 +128,46 @@ void add_reassign(CLI::App& topic, Session& session) {
 }
 
 void add_topic_moves(CLI::App& topic, Session& session) {
-  CLI::App& moves = *topic.add_subcommand("moves", "List the moves of replicas, and what each waits for");
+  CLI::App& moves =
+      *topic.add_subcommand("moves", "List ongoing partition reassignments, and what each is waiting for");
   auto& listed = bind(moves, session, run_topic_moves);
   add_optional_names(moves, listed.topics);
-  moves.add_flag("-w,--wait", listed.wait, "Wait until these moves have ended");
-  CLI::App& cancel = *topic.add_subcommand("cancel-moves", "Cancel moves, and keep the replicas from before");
+  moves.add_flag("-w,--wait", listed.wait, "Wait until these reassignments have finished");
+  CLI::App& cancel =
+      *topic.add_subcommand("cancel-moves", "Cancel partition reassignments, and keep the original replicas");
   auto& cancelled = bind(cancel, session, topic_cancel_moves, print_cancelled_moves);
   add_optional_names(cancel, cancelled.topics);
   cancel.add_flag("-a,--all", cancelled.all, "All topics, including internal ones");
   add_partition_list(cancel, cancelled.partitions);
-  cancel.add_flag("-d,--dry,--dry-run", cancelled.dry_run, "Only show what would be cancelled");
+  cancel.add_flag("-d,--dry,--dry-run", cancelled.dry_run, "Only show what would be canceled");
 }
 
 void add_elect(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand(
-      "elect", "Move leaders back to their first replica, or give partitions without a leader one");
+      "elect", "Elect the preferred leaders, or elect leaders for partitions that have none");
   auto& options = bind(command, session, topic_elect, print_elections);
   add_optional_names(command, options.topics);
   command.add_flag("-a,--all", options.all, "All topics, including internal ones");
   add_partition_list(command, options.partitions);
+  command.add_flag("--unclean", options.unclean,
+                   "For partitions without a leader, elect the replica with the most complete log, even if "
+                   "acknowledged records are lost");
   command.add_flag(
-      "--unclean", options.unclean,
-      "Where there is no leader, elect the most complete log, even if it lacks acknowledged records");
-  command.add_flag("-d,--dry,--dry-run", options.dry_run,
-                   "Only show who would lead; with --unclean, what each replica has");
+      "-d,--dry,--dry-run", options.dry_run,
+      "Only show which replicas would be elected; with --unclean, also what each replica contains");
 }
 
 void add_resend(CLI::App& topic, Session& session) {
-  CLI::App& command = *topic.add_subcommand("resend", "Send records again that a replica had to truncate");
+  CLI::App& command = *topic.add_subcommand("resend", "Produce records again that a replica had to truncate");
   auto& options = bind(command, session, topic_resend);
-  command.add_option("folder", options.folder, "Folder with segment files on this machine")
+  command.add_option("folder", options.folder, "Local directory with the segment files")
       ->type_name("FOLDER")
       ->required();
-  command.add_option("--topic", options.topic, "Topic to append to; default: the one in the folder's name")
+  command.add_option("--topic", options.topic, "Topic to append to; default: taken from the directory name")
       ->type_name("TOPIC");
   command
       .add_option("-p,--partition", options.partition,
-                  "Partition to append to; default: the one in the folder's name")
+                  "Partition to append to; default: taken from the directory name")
       ->type_name("N")
       ->check(at_least(0));
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only count the records");

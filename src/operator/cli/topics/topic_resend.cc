@@ -31,12 +31,13 @@ class ResendProgress {
     TRIBUTARY_ASSIGN(const std::string text, storage::read_file(*fs_, path_));
     const auto offset = parse_number<Offset>(text);
     if (!offset)
-      return fail(Errc::kCorruption, path_ + " has no offset; delete it to send all records again");
+      return fail(Errc::kCorruption,
+                  path_ + " does not contain an offset; delete it to send all records again");
     return *offset;
   }
   Status write(Offset next) {
     Status written = storage::write_file_atomically(*fs_, path_, std::to_string(next));
-    if (!written) written.error().message += "; run this command as the user of the broker";
+    if (!written) written.error().message += "; run this command as the broker's operating system user";
     return written;
   }
 
@@ -140,8 +141,9 @@ Result<PartitionId> resend_target(const TopicResendOptions& options) {
   if (!named && (options.topic.empty() || options.partition < 0)) {
     return fail(
         Errc::kInvalidArgument,
-        fmt::format("the name {} does not say where the records came from; give --topic and --partition",
-                    path.filename().string()));
+        fmt::format(
+            "cannot derive the topic and partition from the directory name {}; give --topic and --partition",
+            path.filename().string()));
   }
   return PartitionId(options.topic.empty() ? named->partition.topic : options.topic,
                      options.partition < 0 ? named->partition.partition : options.partition);
@@ -152,10 +154,9 @@ Result<PartitionId> resend_target(const TopicResendOptions& options) {
 Status topic_resend(Session& session, const TopicResendOptions& options) {
   TRIBUTARY_ASSIGN(const PartitionId target, resend_target(options));
   if (control::is_internal_topic(target.first))
-    return fail(
-        Errc::kInvalidArgument,
-        fmt::format("records that are sent to {} again would bring old states back; delete the folder",
-                    target.first));
+    return fail(Errc::kInvalidArgument, fmt::format("resending records to the internal topic {} would "
+                                                    "restore outdated state; delete the directory instead",
+                                                    target.first));
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, {target.first}, false));
   if (found.topics.empty()) return {};
   if (found.topics.front().find(target.second) == nullptr)

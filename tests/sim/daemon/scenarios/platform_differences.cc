@@ -65,9 +65,9 @@ void apply_comes_before_the_files(Site& site) {
   const Outcome dry = platform.run("apply", "--dry-run");
   EXPECT(says(dry, 0) && count_of(dry.output, "WOULD-") == 4);
   expect_fault(platform, "link eu (flow wins: filter) is not value");
-  expect_fault(platform, "eu: it lacks the topic late");
+  expect_fault(platform, "eu: missing topic late");
   EXPECT(says(platform.run("apply"), 0));
-  expect_warning(platform, "later files will not change it; deploy them");
+  expect_warning(platform, "will not affect it; deploy the rendered files");
   expect_all_bids(platform);
   EXPECT(platform.at("central").partitions("eu.orders").size() == 3);
   platform.render();
@@ -82,7 +82,7 @@ void apply_leaves_another_cluster_alone(Site& site) {
   platform.begin();
   platform.cluster("eu")["id"] = "MkU3OEVBNTcwNTJENDM2Qg";
   platform.cluster("eu")["topics"]["late"] = platform.cluster("central")["topics"]["late"] = Json::object();
-  EXPECT(says(platform.run("apply"), 1, {"eu: the cluster at its address has the id"}));
+  EXPECT(says(platform.run("apply"), 1, {"eu: the cluster at this address has the ID"}));
   EXPECT(!has(platform.at("eu").tool("topic list"), "late"));
   EVENTUALLY(has(platform.at("central").tool("topic list"), "late"));
 }
@@ -99,14 +99,14 @@ void brokers_differ(Site& site) {
   EXPECT(says(platform.run("apply"), 1, {"eu: setting log.retention.ms: deploy the rendered files"}));
   site.stop({1});
   site.start({1});
-  expect_warning(platform, "on brokers 2, 3, not 86400000; a roll is unfinished");
+  expect_warning(platform, "on brokers 2, 3, not 86400000; a rolling restart is unfinished");
   platform.deploy("eu");
   expect_no_difference(platform);
   platform.at("central").tool("config set --broker-defaults log.retention.ms=2000");
   expect_warning(platform,
-                 "setting log.retention.ms is 2000, but not in the description; it was set at run time");
+                 "setting log.retention.ms is 2000, but not in the platform file; it was set at run time");
   platform.at("central").tool("link create other --source {} --topic orders", site.address(1));
-  expect_warning(platform, "link other is running, but not in the description");
+  expect_warning(platform, "link other is running, but not in the platform file");
 }
 
 // No declaration names this topic.

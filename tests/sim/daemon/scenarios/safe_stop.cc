@@ -12,8 +12,8 @@ void form(Site& site) {
 }
 
 void expect_waiting(Site& site, int node) {
-  EVENTUALLY(has(site.attempt("cluster health").output, "serves on"));
-  EXPECT(has(site.log(node), "serves on"));
+  EVENTUALLY(has(site.attempt("cluster health").output, "keeps serving"));
+  EXPECT(has(site.log(node), "keeps serving"));
   for (const int partition : {0, 1, 2}) site.produce("orders", Range{0, 10}, partition);
   EXPECT(site[node].runs());
 }
@@ -58,7 +58,7 @@ void wait_has_a_limit_and_the_last_broker_has_none(Site& site) {
   form(site);
   site.kill({1});
   site.stop({2});
-  EXPECT(has(site.log(2), "safe.shutdown.timeout.ms has passed"));
+  EXPECT(has(site.log(2), "safe.shutdown.timeout.ms has expired"));
   site.stop({3});
 }
 

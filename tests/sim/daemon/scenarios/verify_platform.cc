@@ -110,7 +110,7 @@ void counts_each_hour(Site& site) {
          sum_of(part, "orders", "found") == 100);
   const Json audit = platform.centre.json("link list").at(0).at("audit");
   EXPECT(audit.at("missing") == 0 && audit.at("deep") == true && audit.at("from_ms") == hour(1));
-  EXPECT(has(platform.run("verify").output, "0 missing, 0 doubled, 0 parts unchecked"));
+  EXPECT(has(platform.run("verify").output, "0 missing, 0 duplicated, 0 parts unchecked"));
   EXPECT(says(platform.run("verify", "--from -1h --to -2h"), 2, {"--to must be later"}));
 }
 
@@ -316,7 +316,7 @@ void flows_stand_still_in_a_failback(Site& site) {
   platform.start("central");
   const Outcome recovered = platform.run("recover", "central --timeout 10s");
   const std::string way_out = "link failover central --topic orders' in eu";
-  EXPECT(says(recovered, 1, {way_out}) && !has(recovered.errors, "by itself"));
+  EXPECT(says(recovered, 1, {way_out}) && !has(recovered.errors, "continues automatically"));
   EXPECT(platform.finds({waits, waits, "unchecked link eu.orders-null null-null"}));
   EXPECT(says(platform.run("verify"), 1, {way_out}));
   platform.eu.tool("link failover central --topic orders");

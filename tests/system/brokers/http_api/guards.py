@@ -116,7 +116,7 @@ def viewers_need_their_own_rule(cluster: Cluster) -> None:
         for topic in ("without-rules", "for-all"):
             operator.answer(request % topic, **options)
             for api in (viewer, namesake):  # the second has the name of a super user
-                api.refuses(403, "a rule that names it", request % topic, **options)
+                api.refuses(403, "an ACL that names that user", request % topic, **options)
 
 
 def expect_own_right_for_archive(cluster: Cluster, anna: Api) -> None:

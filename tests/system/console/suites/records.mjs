@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { createOrders, order, range, timeText } from "../harness/data.mjs";
 import { apply, button, checkChange, chosenRecord, dialog, download, field, fill, group } from "../harness/page.mjs";
-import { listed, press, preview, progress, region, shows, table } from "../harness/page.mjs";
+import { listed, press, preview, progress, region, shows, table, unfold } from "../harness/page.mjs";
 import { becomes } from "../harness/wait.mjs";
 
 export async function setUp(stage) {
@@ -84,6 +84,7 @@ export const tests = {
     await cluster.produce("sheet", ['{"a":"=1+1","b":-9223372036854775807}', '{"a":"x,\\"y"}', "no JSON"]);
     await cluster.produce("sheet", ['{"a":[1.10],"b":99999999999999.99}']);
     const page = await open(cluster.url("topics/sheet/records?order=oldest&columns=a,b"));
+    await becomes(async () => (await listed(page, "b")).at(-1), "99999999999999.99");
     await press(page, "Export");
     await field(page, "Format").selectOption("CSV");
     const file = await download(page, () => press(dialog(page), "Export"));
@@ -115,7 +116,7 @@ export const tests = {
     const page = await open(cluster.url("topics/trimmed/partitions"));
     await press(page, "Delete records");
     await fill(dialog(page), { "Time (UTC)": timeText(timeOf(7)), "Type trimmed to confirm": "trimmed" });
-    await preview(page, "up to 7 records");
+    await preview(page, "Delete up to 7 records from 1 partition of trimmed.");
     assert.equal((await cluster.values("trimmed")).length, 10);
     await apply(page, "Delete records");
     assert.deepEqual(await cluster.values("trimmed"), [7, 8, 9].map(order));
@@ -124,7 +125,7 @@ export const tests = {
   async "begins at an offset"({ cluster, open }) {
     const page = await open(cluster.url("topics/orders"));
     await press(page, "Options");
-    await search(page, { Partitions: 0, "Begin at offset": 7 });
+    await search(page, { Partitions: 0, "Start at offset": 7 });
     await listsOffsets(page, range(0, 8).reverse());
     await press(page, "Oldest");
     await page.reload();
@@ -158,7 +159,7 @@ export const tests = {
     await press(page, "Stop");
     await shows(progress(page), "Paused");
     await cluster.produce("live", ["three"]);
-    await press(page, "Go on");
+    await press(page, "Continue");
     await becomes(() => listed(page, "Value"), ["three", "two", "one"]);
   },
 
@@ -177,7 +178,7 @@ export const tests = {
     await shows(progress(page), "Stopped", /\d+ left/);
     await listsOffsets(page, [290, 280, 270]);
     await page.unroute(/\/search/);
-    await press(page, "Go on");
+    await press(page, "Continue");
     await shows(progress(page), "Done", "30 matched", "300 scanned");
     await listsOffsets(
       page,
@@ -188,9 +189,9 @@ export const tests = {
   async "searches for plain words and fields, and says how it reads them"({ cluster, open }) {
     const page = await open(cluster.url("topics/orders"));
     await search(page, { Filter: "de" });
-    await shows(progress(page), "Done", 'Read as contains("de")');
+    await shows(progress(page), "Done", 'Interpreted as contains("de")');
     await search(page, { Filter: "country = DE AND n < 25" });
-    await shows(progress(page), "Done", 'Read as json("/country") == "DE" and number(json("/n")) < 25');
+    await shows(progress(page), "Done", 'Interpreted as json("/country") == "DE" and number(json("/n")) < 25');
     await listsOffsets(page, [20, 10, 0]);
   },
 
@@ -223,9 +224,10 @@ export const tests = {
     const page = await open(cluster.url("topics/typed"));
     await press(page, "Produce");
     await press(page, "Add a header");
-    await fill(dialog(page), { Partition: 1, Key: key, Value: value, "Header 1": "trace", "Content 1": "a=b, c" });
+    await fill(dialog(page), { Partition: 1, Key: key, Value: value, "Header 1": "trace", "Header value 1": "a=b, c" });
     await checkChange(page, cluster, {
       verb: "Send record",
+      leads: "Send 1 record to partition 1 of typed.",
       look: () => contentsOf(cluster, "typed"),
       after: [[1, key, value, [{ name: "trace", value: "a=b, c" }]]],
       then: () => becomes(() => listed(page, "Key"), [key]),
@@ -260,6 +262,7 @@ export const tests = {
     await fill(dialog(page), { Topic: "again" });
     await checkChange(page, cluster, {
       verb: "Send record",
+      leads: "Send 1 record to partition 0 of again.",
       look: () => contentsOf(cluster, "again"),
       after: [[0, "k", bytes.toString("base64"), []]],
       undo: () => cluster.deleteRecords("again"),
@@ -272,7 +275,7 @@ export const tests = {
     const page = await open(cluster.url("topics/placed"));
     await press(page, "Show offset 0 of partition 5");
     await press(page, "Send again");
-    await shows(region(page, "Dry run"), "that it came from", "--partition 5");
+    await shows(region(page, "Dry run"), "same partition number", "--partition 5");
     await apply(page, "Send record");
     assert.equal(await cluster.tool("consume", "placed", "-o", ":end", "-f", "%p,"), "5,5,");
   },
@@ -293,7 +296,7 @@ export const tests = {
     const page = await openRecord(given, "resent-long", value);
     await press(page, "Send again");
     await press(page, "Preview");
-    await shows(region(page, "Dry run"), /no equal command: it would have more than/i);
+    await shows(region(page, "Dry run"), /no equivalent CLI command: it would be longer than/i);
     await apply(page, "Send record");
     assert.deepEqual(await given.cluster.values("resent-long"), [value, value]);
   },
@@ -303,6 +306,7 @@ export const tests = {
     await press(page, "Send again");
     await press(page, "Preview");
     await shows(region(page, "Dry run"), "too long to show");
+    await unfold(page);
     await button(region(page, "Dry run"), "Copy the command").waitFor();
   },
 
@@ -341,7 +345,18 @@ export const tests = {
     await shows(dialog(page).getByRole("alert"), "The request is too large", "Nothing was changed");
     assert.equal(await field(dialog(page), "Key").inputValue(), "precious");
     assert.equal(await field(dialog(page), "Value").evaluate((area) => area.value.length), value.length);
-    await field(dialog(page), "Value as").selectOption("Null");
+    await field(dialog(page), "Value format").selectOption("Null");
     await preview(page);
+  },
+
+  async "exports the key of Java's LongSerializer to CSV as a number"({ cluster, open }) {
+    await cluster.createTopic("numbered");
+    const key_base64 = Buffer.from("0000000000001267", "hex").toString("base64");
+    await cluster.produce("numbered", [JSON.stringify({ key_base64, value: "v" })], "-f", "json");
+    const page = await open(cluster.url("topics/numbered"));
+    await press(page, "Export");
+    await field(page, "Format").selectOption("CSV");
+    const file = await download(page, () => press(dialog(page), "Export"));
+    assert.match(String(file.content), /,"4711","v"\r\n$/);
   },
 };
