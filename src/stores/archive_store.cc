@@ -122,15 +122,15 @@ std::string Opener::prefix() const {
   if (kind_ != "s3") return cloud::cleaned_prefix(typed + "/");
   if (!typed.empty() && !typed.ends_with('/'))
     spdlog::warn(
-        "{} does not end with a slash, so the names of objects begin with {}CLUSTER-ID/; keep it so if the "
-        "archive has objects already",
+        "{} does not end with a slash, so object names begin with {}CLUSTER-ID/; do not change it if the "
+        "archive already has objects",
         name_of("prefix"), typed);
   return typed;
 }
 
 void warn_of_url(const config::Values& values, const char* name) {
   if (values.get_string(name).find("://") != std::string::npos)
-    spdlog::warn("{} looks like a URL, but it is only the beginning of names within the archive's bucket",
+    spdlog::warn("{} looks like a URL, but it is only a prefix of object names within the archive's bucket",
                  name);
 }
 

@@ -29,7 +29,7 @@ Status decompress_block(ByteView in, InflateSink& sink) {
   if (snappy_uncompressed_length(chars(in.data()), in.size(), &size) != SNAPPY_OK) return malformed("snappy");
   if (size / kMostExpansion > in.size()) return malformed("snappy");
   const MutableBytes to = sink.exactly(size);
-  if (to.size() != size) return fail(Errc::kTooLarge, "inflated data passes the limit");
+  if (to.size() != size) return fail(Errc::kTooLarge, "decompressed data exceeds the limit");
   if (snappy_uncompress(chars(in.data()), in.size(), chars(to.data()), &size) != SNAPPY_OK)
     return malformed("snappy");
   sink.filled(size);

@@ -31,7 +31,7 @@ class InflateSink {
   bool over() const { return used_ > limit_; }
   // Shortens the output to what was filled.
   Status finish() {
-    if (over()) return fail(Errc::kTooLarge, "inflated data passes the limit");
+    if (over()) return fail(Errc::kTooLarge, "decompressed data exceeds the limit");
     out_.resize(used_);
     return {};
   }

@@ -27,7 +27,7 @@ Status inflate_into(Codec codec, ByteView in, InflateSink& sink) {
   switch (codec) {
     case Codec::kNone: {
       const MutableBytes to = sink.exactly(in.size());
-      if (to.size() != in.size()) return fail(Errc::kTooLarge, "data passes the limit");
+      if (to.size() != in.size()) return fail(Errc::kTooLarge, "data exceeds the limit");
       std::copy(in.begin(), in.end(), to.begin());
       sink.filled(in.size());
       return {};

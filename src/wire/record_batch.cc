@@ -10,7 +10,7 @@
 namespace tributary::wire {
 
 Result<BatchView> BatchView::parse(ByteView bytes) {
-  if (bytes.size() <= kMagicAt) return fail(Errc::kTooLarge, "the batch's header is not all there");
+  if (bytes.size() <= kMagicAt) return fail(Errc::kTooLarge, "the batch header is incomplete");
   const auto magic = static_cast<int8_t>(bytes[kMagicAt]);
   if (magic == 0 || magic == 1) return fail(Errc::kUnsupported, "message format v0 or v1");
   if (magic != kMagicV2) return fail(Errc::kCorruption, "a batch of unknown magic");
@@ -19,7 +19,7 @@ Result<BatchView> BatchView::parse(ByteView bytes) {
     return fail(Errc::kCorruption, "a batch shorter than its header");
   }
   const size_t size = kBatchPrefixSize + static_cast<size_t>(length);
-  if (size > bytes.size()) return fail(Errc::kTooLarge, "the batch is not all there");
+  if (size > bytes.size()) return fail(Errc::kTooLarge, "the batch is incomplete");
   return BatchView(bytes.first(size));
 }
 

@@ -183,12 +183,12 @@ Status Access::add_users(const config::Values& values, std::string_view setting,
     };
     const size_t colon = entry.find(':');
     if (colon == 0 || colon == std::string::npos || colon + 1 == entry.size())
-      return refuse("is not NAME:PASSWORD; separate users by blanks or lines");
+      return refuse("is not NAME:PASSWORD; separate users with spaces or newlines");
     std::string name = entry.substr(0, colon);
     if (!consists_of_letters_and(name, ".-_@"))
-      return refuse("has a name with other characters than letters, digits and . - _ @");
+      return refuse("has a name with characters other than letters, digits and . - _ @");
     if (std::ranges::any_of(users, [&](const User& user) { return user.name == name && user.role != role; }))
-      return refuse("names a user that has the other role, too");
+      return refuse("lists a user that also has the other role");
     users.push_back({std::move(name), crypto::sha256_hex(entry), role});
   }
   return {};
@@ -244,15 +244,17 @@ Verdict Access::judge_user(const std::string& name, Role role, Role needed) cons
 Verdict Access::judge_anonymous(const HttpRequest& request, Role needed) const {
   using enum Refusal::Kind;
   if (anonymous_ < needed)
-    return {{},
-            Refusal{kNoLogin, fmt::format("this needs a login with the role {0}; see admin.users.{0}",
-                                          name_of(needed))}};
+    return {
+        {},
+        Refusal{kNoLogin, fmt::format("this request requires a user with the role {0}; see admin.users.{0}",
+                                      name_of(needed))}};
   if (trusts_remote_ || predates_console(request) || is_from_this_machine(request))
     return {caller_with("", anonymous_), std::nullopt};
   return {{},
           Refusal{logins().empty() ? kRemote : kNoLogin,
-                  "without a login, this works only on the broker's own machine and without a proxy; set "
-                  "admin.users.operate, or admin.anonymous.remote=true to show records to everybody"}};
+                  "without authentication, this request is allowed only from the broker's own machine and "
+                  "not through a proxy; set admin.users.operate, or set admin.anonymous.remote=true to show "
+                  "records to everybody"}};
 }
 
 Verdict Access::judge(const HttpRequest& request, const std::optional<SignedOn>& session) const {
@@ -278,8 +280,8 @@ Verdict Access::judge(const HttpRequest& request, const std::optional<SignedOn>&
       (is_from_another_page(request) || (uses_cookie && !request.header(kBrowserHeader))))
     return {{},
             Refusal{kOrigin,
-                    "web pages may not change anything, unless they come from this address and send "
-                    "X-Tributary-Request; a proxy has to pass on the header Host"}};
+                    "web pages may make changes only if they are served from this address and send "
+                    "X-Tributary-Request; a proxy must forward the Host header"}};
   if (uses_cookie) return judge_user(session->user, session->role, needed);
   // A proxy may pass its own logins on to a port that has none.
   const auto authorization =
@@ -314,7 +316,9 @@ Verdict Access::judge_program(const HttpRequest& request) const {
   }
   if (anonymous_programs_ != Role::kNone) return {{"", anonymous_programs_ == Role::kOperate}, std::nullopt};
   return {{},
-          Refusal{kNoLogin, "this needs the login of a user in schema.registry.users, or of the admin port"}};
+          Refusal{kNoLogin,
+                  "this request requires the credentials of a user in schema.registry.users, or of an admin "
+                  "port user"}};
 }
 
 HttpResponse Access::response_to(const HttpRequest& request, const Refusal& refusal) const {

@@ -245,7 +245,7 @@ class Session : public std::enable_shared_from_this<Session> {
   }
 
   void refuse_body() {
-    answer(error_response(413, fmt::format("the request is larger than the {} bytes that this route takes",
+    answer(error_response(413, fmt::format("the request is larger than the {} bytes that this route accepts",
                                            treatment_.body_limit)));
   }
 
@@ -394,7 +394,7 @@ Status HttpServer::start(const std::string& address, const std::string& setting)
   const auto complain = [&](bool lasts) {
     return fail(lasts ? Errc::kInvalidArgument : Errc::kIo,
                 setting + ": " + address + ": " + error.message() +
-                    "; stop the process that has this port, or choose another address");
+                    "; stop the process that is using this port, or choose another address");
   };
   if (error) return complain(error != boost::asio::error::host_not_found_try_again);
   const tcp::endpoint endpoint = found.begin()->endpoint();

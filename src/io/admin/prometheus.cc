@@ -105,7 +105,7 @@ void collect_process(MetricSink& sink) {
   sink.gauge("process_open_fds", "Open file descriptors.", {}, open_descriptors());
   rlimit limit{};
   getrlimit(RLIMIT_NOFILE, &limit);
-  sink.gauge("process_max_fds", "Most file descriptors the process may have.", {},
+  sink.gauge("process_max_fds", "Maximum number of open file descriptors.", {},
              static_cast<double>(limit.rlim_cur));
   sink.gauge("process_start_time_seconds", "Start of the process, seconds since the Unix epoch.", {},
              started);

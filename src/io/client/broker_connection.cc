@@ -100,7 +100,7 @@ Result<int16_t> BrokerConnection::negotiate(wire::ApiKey key, VersionRange ours)
   const client::Served& served = channel_->greeting().apis;
   const auto found = served.find(static_cast<int16_t>(key));
   if (found == served.end()) {
-    return fail(Errc::kUnsupported, fmt::format("the broker at {} does not serve {}", address().to_string(),
+    return fail(Errc::kUnsupported, fmt::format("the broker at {} does not support {}", address().to_string(),
                                                 wire::api_name(key)));
   }
   const VersionRange theirs = found->second;
@@ -108,7 +108,7 @@ Result<int16_t> BrokerConnection::negotiate(wire::ApiKey key, VersionRange ours)
   if (version < ours.min || version < theirs.min) {
     return fail(
         Errc::kUnsupported,
-        fmt::format("the broker at {} serves {} in versions {} to {}, but this program needs {} to {}",
+        fmt::format("the broker at {} supports {} in versions {} to {}, but this program needs {} to {}",
                     address().to_string(), wire::api_name(key), theirs.min, theirs.max, ours.min, ours.max));
   }
   return version;
@@ -125,9 +125,8 @@ Result<ByteView> BrokerConnection::exchange(wire::ApiKey key, int16_t version, w
   if (error.code == Errc::kCorruption) error.code = Errc::kIo;  // the connection is of no further use
   if (channel_->was_closed())
     error.message = fmt::format(
-        "{}: the broker closed the connection on {}; it may be shutting down or cut off from the "
-        "controllers, or its listener needs SASL "
-        "(give --user)",
+        "{}: the broker closed the connection on {}; it may be shutting down or unable to reach the "
+        "controllers, or its listener needs SASL (use --user)",
         address_.to_string(), wire::api_name(key));
   if (changes_something(key))
     error.message += fmt::format("; {} was sent, so it may still take effect: check before trying again",
@@ -147,7 +146,7 @@ tl::unexpected<Error> BrokerConnection::too_long(size_t bytes) {
 }
 
 tl::unexpected<Error> BrokerConnection::undecodable(wire::ApiKey key, int16_t version) const {
-  return fail(Errc::kCorruption, fmt::format("{}: the answer to {} v{} is malformed", address().to_string(),
+  return fail(Errc::kCorruption, fmt::format("{}: the response to {} v{} is malformed", address().to_string(),
                                              wire::api_name(key), version));
 }
 

@@ -163,10 +163,11 @@ Status Channel::check_idle() {
 Error Channel::closed() {
   was_closed_ = true;
   if (exchange_ == Exchange::kHandshake && handshake_.is_logging_in())
-    return {Errc::kIo, "the peer closed the connection during the login; its log may say why"};
+    return {Errc::kIo, "the peer closed the connection during authentication; its log may say why"};
   const bool may_need_login = exchange_ == Exchange::kRequest && !was_served_ && !logs_in_;
-  return {Errc::kIo, may_need_login ? "the peer closed the connection; it may be stopping, or need a login"
-                                    : "the peer closed the connection"};
+  return {Errc::kIo, may_need_login
+                         ? "the peer closed the connection; it may be stopping, or require authentication"
+                         : "the peer closed the connection"};
 }
 
 }  // namespace tributary::client

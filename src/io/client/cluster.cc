@@ -117,10 +117,11 @@ Result<std::vector<std::string>> Cluster::names_in_rules(security::AclResourceTy
   TRIBUTARY_ASSIGN(const auto rules, ask<wire::DescribeAclsResponse>(kAnyBroker, request));
   if (rules->error_code == wire::ErrorCode::kSecurityDisabled) return {};
   if (rules->error_code != wire::ErrorCode::kNone)
-    return fail(Errc::kDenied,
-                describe(rules->error_code,
-                         fmt::format("cannot check all {}, because this login lacks DESCRIBE on the cluster",
-                                     of_topics ? "topics" : "transactional ids")));
+    return fail(
+        Errc::kDenied,
+        describe(rules->error_code,
+                 fmt::format("cannot check all {}, because this principal lacks DESCRIBE on the cluster",
+                             of_topics ? "topics" : "transactional IDs")));
   std::set<std::string> names{"*"};
   for (const auto& resource : rules->resources) {
     if (!of_topics || !resource.resource_name.starts_with('@'))
@@ -138,9 +139,10 @@ Status Cluster::check_all_visible() {
     if (topic.error != wire::ErrorCode::kTopicAuthorizationFailed) continue;
     return fail(
         Errc::kDenied,
-        describe(topic.error,
-                 fmt::format("cannot check all topics, because this login lacks DESCRIBE on the topic '{}'",
-                             topic.name)));
+        describe(
+            topic.error,
+            fmt::format("cannot check all topics, because this principal lacks DESCRIBE on the topic '{}'",
+                        topic.name)));
   }
   return {};
 }
@@ -172,7 +174,7 @@ Result<int32_t> Cluster::coordinator(const std::string& key, CoordinatorOf type)
     if (code == wire::ErrorCode::kNone) return brokers_[node] = address, node;
     if (!has_moved(code) || !pause(end)) {
       return fail(Errc::kNotFound, fmt::format("no coordinator for {} '{}': {}",
-                                               type == CoordinatorOf::kGroup ? "group" : "transactional id",
+                                               type == CoordinatorOf::kGroup ? "group" : "transactional ID",
                                                key, describe(code, message)));
     }
   }

@@ -83,7 +83,7 @@ Result<std::optional<Frame>> Handshake::take_versions(ByteView bytes) {
   TRIBUTARY_ASSIGN(const auto response, read<wire::ApiVersionsResponse>(bytes));
   if (response.error_code != ErrorCode::kNone)
     return fail(Errc::kUnsupported,
-                fmt::format("it refused ApiVersions: {}", wire::error_name(response.error_code)));
+                fmt::format("it rejected ApiVersions: {}", wire::error_name(response.error_code)));
   for (const auto& api : response.api_keys) greeting_.apis[api.api_key] = {api.min_version, api.max_version};
   greeting_.features = features_of(response);
   if (!login_) return std::nullopt;
@@ -101,11 +101,11 @@ Result<std::optional<Frame>> Handshake::take_mechanisms(ByteView bytes) {
   TRIBUTARY_ASSIGN(const auto response, read<wire::SaslHandshakeResponse>(bytes));
   if (response.error_code == ErrorCode::kNone) return answer({});
   if (response.error_code == ErrorCode::kUnsupportedSaslMechanism)
-    return denied(fmt::format("its listener does not offer {}, but {}", login_->mechanism(),
+    return denied(fmt::format("its listener does not offer {}; it offers {}", login_->mechanism(),
                               shown(fmt::format("{}", fmt::join(response.mechanisms, ", ")))));
   if (response.error_code == ErrorCode::kIllegalSaslState)
-    return denied("its listener takes no login; set security.protocol to PLAINTEXT or SSL");
-  return denied(fmt::format("it refused SaslHandshake: {}", wire::error_name(response.error_code)));
+    return denied("its listener does not use SASL authentication; set security.protocol to PLAINTEXT or SSL");
+  return denied(fmt::format("it rejected SaslHandshake: {}", wire::error_name(response.error_code)));
 }
 
 Result<std::optional<Frame>> Handshake::take_token(ByteView bytes) {
@@ -120,7 +120,7 @@ Result<std::optional<Frame>> Handshake::take_token(ByteView bytes) {
 Result<std::optional<Frame>> Handshake::answer(ByteView challenge) {
   const auto token = exchange_->step(challenge);
   if (!token)
-    return denied(fmt::format("the {} login failed: {}", login_->mechanism(), token.error().message));
+    return denied(fmt::format("{} authentication failed: {}", login_->mechanism(), token.error().message));
   if (!*token) {
     exchange_.reset();
     return std::nullopt;

@@ -13,15 +13,15 @@ namespace {
 std::string meaning_of(wire::ErrorCode code) {
   using enum wire::ErrorCode;
   constexpr std::pair<wire::ErrorCode, const char*> kMeanings[] = {
-      {kNotLeaderOrFollower, "The broker does not lead the partition"},
-      {kNetworkException, "The connection ended before the response"},
+      {kNotLeaderOrFollower, "The broker is not the leader of the partition"},
+      {kNetworkException, "The connection was closed before the response arrived"},
       {kRecordListTooLarge, "The batch is larger than a segment"},
       {kNotEnoughReplicas, "Too few replicas are in sync"},
       {kNotEnoughReplicasAfterAppend, "The records were written, but too few replicas are in sync"},
-      {kUnsupportedVersion, "The broker does not serve this version of the request"},
-      {kKafkaStorageError, "The broker cannot use the disk of the log"},
+      {kUnsupportedVersion, "The broker does not support this version of the request"},
+      {kKafkaStorageError, "The broker cannot access the disk that stores the log"},
       {kNonEmptyGroup, "The group has members"},
-      {kGroupSubscribedToTopic, "The group still reads the topic"},
+      {kGroupSubscribedToTopic, "The group is still subscribed to the topic"},
       {kProducerFenced, "A newer producer has the same transactional id"}};
   for (const auto& [known, meaning] : kMeanings)
     if (known == code) return meaning;

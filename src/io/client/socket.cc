@@ -82,7 +82,7 @@ struct ConnectAttempts {
 Status wait_for_socket(int socket, transport::Wait wait, const Address& address, Deadline deadline) {
   pollfd poll{socket, wait == transport::Wait::kWritable ? short{POLLOUT} : short{POLLIN}, 0};
   TRIBUTARY_ASSIGN(const bool is_ready, wait_for_any({&poll, 1}, address, deadline));
-  return is_ready ? Status{} : io(address, "no answer in time");
+  return is_ready ? Status{} : io(address, "timed out waiting for a response");
 }
 
 Result<Descriptor> connect_to_any(const addrinfo& first, const Address& address, Deadline deadline) {
@@ -95,7 +95,7 @@ Result<Descriptor> connect_to_any(const addrinfo& first, const Address& address,
                              ? deadline
                              : std::min<Deadline>(deadline, std::chrono::steady_clock::now() + kHeadStart);
     TRIBUTARY_ASSIGN(const bool has_news, wait_for_any(attempts.open, address, end));
-    if (!has_news && end == deadline) return io(address, "no answer in time");
+    if (!has_news && end == deadline) return io(address, "timed out waiting for a response");
     if (Descriptor socket = attempts.take_connected()) {
       const int on = 1;
       ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);

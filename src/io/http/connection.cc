@@ -116,7 +116,7 @@ Error error_of(CURLcode code, const char* details) {
 
 Connection::Connection(ConnectionOptions options)
     : options_(std::move(options)), multi_(curl_multi_init()), easy_(new_easy()) {
-  TRIBUTARY_ASSERT(multi_ && easy_, "libcurl does not start");
+  TRIBUTARY_ASSERT(multi_ && easy_, "libcurl cannot be initialized");
 }
 
 void Connection::prepare(const Request& request) {
@@ -169,7 +169,7 @@ Result<Answer> Connection::exchange(const Request& request, Deadline deadline) {
   if (receiver.is_full && receiver.answer.is_success())
     return fail(
         Errc::kInvalidArgument,
-        fmt::format("the answer has more than the {} bytes that were asked for", request.largest_answer));
+        fmt::format("the response is larger than the {} bytes that were requested", request.largest_answer));
   if (*code != CURLE_OK && !receiver.is_full) return tl::unexpected(error_of(*code, details.data()));
   return std::move(receiver.answer);
 }
@@ -185,7 +185,7 @@ Result<CURLcode> Connection::run(Deadline deadline) {
     const curl_off_t bytes = number(CURLINFO_SIZE_UPLOAD_T) + number(CURLINFO_SIZE_DOWNLOAD_T);
     const bool is_connected = number(CURLINFO_PRETRANSFER_TIME_T) > 0;
     if (!is_connected) watch.restart(bytes, now);
-    if (now >= deadline) return fail(Errc::kIo, "no answer in time");
+    if (now >= deadline) return fail(Errc::kIo, "timed out waiting for a response");
     if (watch.is_stalled(bytes, now))
       return fail(Errc::kIo, fmt::format("no progress for {} ms", options_.stall_timeout.count()));
     curl_multi_poll(multi_.get(), nullptr, 0, kSliceMs, nullptr);

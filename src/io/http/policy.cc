@@ -96,7 +96,7 @@ Result<Answer> exchange_with_redirects(Connection& connection, Request request, 
     if (has_secrets(request) && authority_of(target) != authority_of(url))
       return fail(Errc::kInvalidArgument,
                   fmt::format("it redirects to {}, and secrets are not sent to another host; if you trust "
-                              "that one, configure its address",
+                              "that host, configure its address",
                               authority_of(target)));
     // Only 303 asks for another method. A token endpoint that has moved still takes nothing but a POST.
     if (answer->status == 303) request.method = "GET";

@@ -36,7 +36,7 @@ std::string_view guess_protocol(ByteView bytes, bool has_logged_in) {
     if (text == verb) return "an HTTP request";
   }
   return has_logged_in ? "a request larger than socket.request.max.bytes"
-                       : "a request larger than sasl.server.max.receive.size before a login";
+                       : "a request larger than sasl.server.max.receive.size before authentication";
 }
 
 std::string host_of(const boost::asio::ip::address& address) {
@@ -309,7 +309,7 @@ bool Connection::hold_incoming(size_t capacity) {
     budget.take_anyway(more);
   } else if (!budget.try_take_more(more, this)) {
     if (stage_ != Stage::kOpen)
-      return refuse_login("too many clients send large requests before a login"), false;
+      return refuse_login("too many clients are sending large requests before authentication"), false;
     budget.ask_for_call();
     if (!budget.try_take_more(more, this)) {
       wait_for_memory();

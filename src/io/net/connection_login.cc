@@ -21,12 +21,12 @@ constexpr int64_t kStrangerSilenceNs = 1'000'000'000;
 void Connection::begin_login() {
   TRIBUTARY_ASSERT(config::has_tls(listener_.protocol) == (listener_.tls != nullptr) &&
                        config::has_sasl(listener_.protocol) == (listener_.sasl != nullptr),
-                   "listener {} lacks what its protocol needs", listener_.name);
+                   "listener {} lacks the TLS or SASL configuration that its protocol needs", listener_.name);
   stage_ = listener_.tls ? Stage::kHandshake : Stage::kLogin;
   if (listener_.sasl) session_ = listener_.sasl->begin();
   login_deadline_ = thread_.timers().after(kLoginTime, [this] {
     refuse_login(fmt::format("the client has not finished {} within {} s",
-                             stage_ == Stage::kHandshake ? "the TLS handshake" : "its login",
+                             stage_ == Stage::kHandshake ? "the TLS handshake" : "authentication",
                              kLoginTime.count()));
   });
   wait_for_stranger();
@@ -174,7 +174,7 @@ void Connection::wait_for_stranger() {
   };
   while (strangers.size() > kMostStrangers ||
          (strangers.size() > kManyStrangers && is_silent(*strangers.front())))
-    strangers.front()->refuse_login("too many connections have not logged in, and this one is silent");
+    strangers.front()->refuse_login("too many connections have not authenticated, and this one is idle");
 }
 
 void Connection::stop_waiting_for_stranger() {

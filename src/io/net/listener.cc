@@ -36,8 +36,8 @@ Status Acceptor::bind(const std::string& host, uint16_t port) {
   auto bound = bind_socket(host, port);
   if (!bound)
     return fail(bound.error().code,
-                fmt::format("listener {}://{}: {}; stop the process that has this port, or choose another "
-                            "address in listeners",
+                fmt::format("listener {}://{}: {}; stop the process that is using this port, or choose "
+                            "another address in listeners",
                             listener_.name, join_address(host, port), bound.error().message));
   socket_ = std::move(bound->socket);
   port_ = bound->address.port();

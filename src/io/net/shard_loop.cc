@@ -109,7 +109,7 @@ void ShardLoop::watch_all() {
     if (const int error = control(EPOLL_CTL_ADD, watcher); error != 0 && error != EEXIST) failure = error;
   }
   if (failure == 0) return;
-  spdlog::error("some connections wait, because epoll does not take them: {}; will retry",
+  spdlog::error("some connections are delayed, because they cannot be added to epoll: {}; will retry",
                 std::strerror(failure));
   watch_again_ = timers_.after(std::chrono::seconds(1), [this] { watch_all(); });
 }

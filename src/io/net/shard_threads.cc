@@ -136,7 +136,8 @@ std::optional<double> ShardThreads::Impl::idle_cpus(std::span<const ThreadLoad> 
 
 void ShardThreads::Impl::carry_out(const ShardMove& move, std::span<const ThreadLoad> loads) {
   spdlog::log(sharing_ == Sharing::kRandom ? spdlog::level::debug : spdlog::level::info,
-              "moving {} of {} shards from thread network-{} ({:.0f} % busy, {} us a turn) to network-{}",
+              "moving {} of {} shards from thread network-{} ({:.0f} % busy, {} us per event-loop iteration) "
+              "to network-{}",
               move.shards, loads[move.from].shards, move.from, 100 * loads[move.from].busy,
               loads[move.from].turn / std::chrono::microseconds(1), move.to);
   ++moving_;

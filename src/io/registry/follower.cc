@@ -111,8 +111,9 @@ Loader::Outcome Follower::read(const std::vector<SchemaTopic>& topics) {
   }
   Loader::Outcome outcome = loader_.catch_up(*cluster_, topics);
   if (const auto exists = own_of(topics) ? Result<bool>(false) : own_topic_exists(*cluster_); exists != false)
-    outcome = failure(exists ? Error{Errc::kIo, "this broker has not heard of the new topic _schemas yet"}
-                             : exists.error());
+    outcome = failure(
+        exists ? Error{Errc::kIo, "this broker has not received metadata for the new topic _schemas yet"}
+               : exists.error());
   if (!outcome.all) cluster_.reset();
   return outcome;
 }

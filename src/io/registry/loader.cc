@@ -139,7 +139,7 @@ Result<Loader::History> Loader::fetch(client::Cluster& cluster, const SchemaTopi
 
 Status Loader::apply(const SchemaTopic& topic, const wire::BatchView& batch, Offset from) {
   if (!batch.crc_matches())
-    return fail(Errc::kCorruption, fmt::format("the batch at offset {} is damaged", batch.base_offset()));
+    return fail(Errc::kCorruption, fmt::format("the batch at offset {} is corrupt", batch.base_offset()));
   if (batch.is_control()) return {};
   const std::string_view link =
       std::string_view(topic.name).substr(std::min(topic.name.size(), wire::kLinkedSchemasPrefix.size()));

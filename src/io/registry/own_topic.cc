@@ -76,7 +76,7 @@ Result<bool> own_topic_exists(client::Cluster& cluster) {
   TRIBUTARY_ASSIGN(const Creation creation, ask_to_create(cluster, 1, true));
   if (creation.code == ErrorCode::kRequestTimedOut || creation.code == ErrorCode::kNotController)
     return fail(Errc::kIo,
-                fmt::format("the controller does not say whether _schemas exists: {}", creation.why));
+                fmt::format("the controller cannot confirm whether _schemas exists: {}", creation.why));
   return creation.code == ErrorCode::kTopicAlreadyExists;
 }
 

@@ -24,7 +24,7 @@ constexpr size_t kLongestTarget = 16 << 10;
 
 Result<schema::Request> request_of(const schema::Call& call) {
   if (call.body.size() > schema::kLongestBody || call.target.size() > kLongestTarget)
-    return fail(Errc::kTooLarge, fmt::format("A request has at most {} bytes, and its URL {}",
+    return fail(Errc::kTooLarge, fmt::format("A request may have at most {} bytes, and its URL at most {}",
                                              schema::kLongestBody, kLongestTarget));
   const auto malformed = fail(Errc::kInvalidArgument, "The URL has a % without two hex digits");
   const std::string_view target = call.target;

@@ -39,12 +39,12 @@ Result<nlohmann::json> ask_registry(schema::Service& registry, const schema::Cal
   }
   std::string message = printable(text_member(body, "message").substr(0, kLongestRefusal));
   if (message.empty())
-    message = fmt::format("the schema registry answers with the HTTP status {}", reply.status);
+    message = fmt::format("the schema registry responded with HTTP status {}", reply.status);
   return fail(code_of_refusal(reply.status, number_member(body, "error_code")), std::move(message));
 }
 
 tl::unexpected<Error> odd_answer() {
-  return fail(Errc::kCorruption, "the answer is not that of a schema registry; check its URL");
+  return fail(Errc::kCorruption, "the response is not from a schema registry; check its URL");
 }
 
 std::string subject_path(std::string_view subject) { return "/subjects/" + http::encode_component(subject); }
@@ -98,7 +98,7 @@ Result<schema::SchemaPtr> RemoteSchemas::load(const std::string& target, std::st
   if (const auto known = schemas_.find(target); known != schemas_.end()) return known->second;
   if (depth > kDeepestRemoteReference || ++loads_ > kMostRemoteSchemas || bytes_ > 2 * kMostRemoteBytes)
     return fail(Errc::kInvalidArgument,
-                "the schema's references form a circle, or there are too many of them");
+                "the schema's references are circular, or there are too many of them");
   TRIBUTARY_ASSIGN(const nlohmann::json object, ask_registry(registry_, {"GET", target}));
   TRIBUTARY_ASSIGN(const schema::Definition found, read_definition(object));
   const std::string own = text_member(object, "subject");

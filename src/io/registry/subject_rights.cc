@@ -28,7 +28,7 @@ bool SubjectRights::has(schema::Right right, std::string_view subject) const {
 std::string SubjectRights::deny(schema::Right right, std::string_view subject) const {
   const std::string topic = topic_for(subject);
   decide_(operation_for(right), topic, true);
-  return fmt::format("This login lacks {} on the topic '{}', which stands for the {}",
+  return fmt::format("This principal lacks {} on the topic '{}', which controls access to the {}",
                      security::name_of(operation_for(right)), topic,
                      subject.empty() ? "defaults" : "subject");
 }

@@ -16,10 +16,9 @@ Result<schema::Reply> ask_brokers(client::Cluster& cluster, const schema::Call& 
                    cluster.ask<wire::DescribeConfigsResponse>(client::kAnyBroker, request));
   const auto tag = wire::find_own_tag(answer->unknown_tags, wire::kSchemaCallTag);
   if (!tag)
-    return fail(
-        Errc::kUnsupported,
-        "the cluster has no schema registry; set schema.registry.listen on all brokers, or name the URL "
-        "of another registry");
+    return fail(Errc::kUnsupported,
+                "the cluster has no schema registry; set schema.registry.listen on all brokers, or specify "
+                "the URL of another registry");
   const std::string_view text = as_text(*tag);
   const size_t end = text.find('\n');
   const auto status = parse_number<int>(text.substr(0, end));

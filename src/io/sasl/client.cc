@@ -32,8 +32,8 @@ Result<ClientPtr> make_client(std::string_view mechanism, const LoginContext& co
   const auto login = password_login(mechanism, context);
   if (!login)
     return fail(Errc::kInvalidArgument,
-                fmt::format("a login by {} needs a user and a password in {}: {} required username=\"NAME\" "
-                            "password=\"PASSWORD\";",
+                fmt::format("{} authentication needs a user and a password in {}: {} required "
+                            "username=\"NAME\" password=\"PASSWORD\";",
                             mechanism, context.origin, hash ? kScramModule : kPlainModule));
   return hash ? make_scram_client(*hash, *login) : make_plain_client(*login);
 }

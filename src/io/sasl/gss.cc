@@ -29,7 +29,8 @@ Result<std::string> gss_wrapped(const GssContext& context, std::string_view byte
   OM_uint32 minor = 0;
   gss_buffer_desc in = gss_view(bytes);
   const OM_uint32 major = gss_wrap(&minor, context.handle, 0, GSS_C_QOP_DEFAULT, &in, nullptr, &out.handle);
-  if (major != GSS_S_COMPLETE) return gss_failure("cannot sign the choice of a security layer", major, minor);
+  if (major != GSS_S_COMPLETE)
+    return gss_failure("cannot sign the security layer negotiation message", major, minor);
   return text_of(out);
 }
 
@@ -38,11 +39,12 @@ Status check_security_layer(const GssContext& context, std::string_view wrapped)
   OM_uint32 minor = 0;
   gss_buffer_desc in = gss_view(wrapped);
   const OM_uint32 major = gss_unwrap(&minor, context.handle, &in, &out.handle, nullptr, nullptr);
-  if (major != GSS_S_COMPLETE) return gss_failure("cannot read the choice of a security layer", major, minor);
+  if (major != GSS_S_COMPLETE)
+    return gss_failure("cannot read the security layer negotiation message", major, minor);
   const std::string choice = text_of(out);
   if (choice.size() >= kNoSecurityLayer.size() && (choice[0] & kNoSecurityLayer[0]) != 0) return {};
   return fail(Errc::kDenied,
-              "the peer demands a security layer of Kerberos, which Kafka's protocol does not have");
+              "the peer requires a Kerberos security layer, which the Kafka protocol does not support");
 }
 
 Result<KerberosLibrary> open_kerberos() {
@@ -54,10 +56,10 @@ Result<KerberosLibrary> open_kerberos() {
   });
   krb5_context library = nullptr;
   if (const krb5_error_code code = krb5_init_context(&library); code != 0)
-    return fail(Errc::kInvalidArgument,
-                fmt::format("cannot read the configuration of Kerberos (error {}): check "
-                            "KRB5_CONFIG or /etc/krb5.conf",
-                            code));
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("cannot read the Kerberos configuration (error {}): check KRB5_CONFIG or /etc/krb5.conf",
+                    code));
   return KerberosLibrary(library, krb5_free_context);
 }
 

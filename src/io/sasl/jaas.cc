@@ -11,7 +11,7 @@ class JaasParser {
 
   Result<JaasModule> only_module() {
     TRIBUTARY_ASSIGN(JaasModule module, next_module());
-    if (!at_end()) return expected("the end behind the one login module");
+    if (!at_end()) return expected("the end of the text after the single login module");
     return module;
   }
 
@@ -28,13 +28,13 @@ class JaasParser {
     while (!at_end()) {
       TRIBUTARY_ASSIGN(const std::string name, word("the name of a section"));
       const auto [section, is_new] = all.try_emplace(name);
-      if (!is_new) return expected("a name that no other section has");
+      if (!is_new) return expected("a unique section name");
       if (!take('{')) return expected("'{'");
       while (!take('}')) {
         TRIBUTARY_ASSIGN(JaasModule module, next_module());
         section->second.push_back(std::move(module));
       }
-      if (!take(';')) return expected("';' behind the section");
+      if (!take(';')) return expected("';' after the section");
     }
     return all;
   }
@@ -53,17 +53,17 @@ class JaasParser {
     flag = to_lower(flag);
     if (flag != "required" && flag != "requisite" && flag != "sufficient" && flag != "optional")
       return expected(kFlags);
-    while (!take(';')) TRIBUTARY_TRY(next_option(module.options, "an option, or ';' behind the last one"));
+    while (!take(';')) TRIBUTARY_TRY(next_option(module.options, "an option, or ';' after the last one"));
     return module;
   }
 
   Status next_option(JaasOptions& options, std::string_view what) {
     TRIBUTARY_ASSIGN(std::string key, word(what));
-    if (!take('=')) return expected("'=' behind a name");
+    if (!take('=')) return expected("'=' after a name");
     TRIBUTARY_ASSIGN(std::string value, word("a value; put it in quotes if it has special characters"));
     // Java would put a property there. Taken as it stands, it would be a password that anybody can guess.
     if (form_ != Form::kModule && value.find("${") != std::string::npos)
-      return expected("a value without ${...}, because nothing replaces it here");
+      return expected("a value without ${...}, because variables are not expanded here");
     options.insert_or_assign(std::move(key), std::move(value));
     return {};
   }

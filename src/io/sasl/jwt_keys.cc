@@ -125,9 +125,10 @@ bool is_signature_algorithm(std::string_view name) {
 Status verify_signature(const Jwt& token, const KeySet& keys) {
   const auto* algorithm = std::ranges::find(kJwsAlgorithms, token.algorithm, &JwsAlgorithm::name);
   if (algorithm == std::end(kJwsAlgorithms))
-    return fail(Errc::kDenied,
-                fmt::format("the token has the algorithm {}; only signatures by RS, PS, ES and EdDSA count",
-                            shown(token.algorithm)));
+    return fail(
+        Errc::kDenied,
+        fmt::format("the token has the algorithm {}; only RS, PS, ES and EdDSA signatures are accepted",
+                    shown(token.algorithm)));
   bool has_key = false;
   for (const SigningKey& key : keys) {
     if (key.kind != algorithm->kind || (!token.key_id.empty() && key.id != token.key_id) ||
@@ -138,7 +139,7 @@ Status verify_signature(const Jwt& token, const KeySet& keys) {
   }
   if (has_key)
     return fail(Errc::kDenied,
-                fmt::format("the token's signature does not fit the key {}", shown(token.key_id)));
+                fmt::format("the token's signature does not match the key {}", shown(token.key_id)));
   return fail(Errc::kNotFound,
               fmt::format("the JWKS has no key {} for {}", shown(token.key_id), token.algorithm));
 }

@@ -42,8 +42,8 @@ class ServiceTicket {
 
   // Blocks. Returns when the ticket expires.
   Result<TimestampMs> fetch(const KerberosLogin& login, const std::string& host) {
-    TRIBUTARY_TRY(
-        check(krb5_cc_new_unique(library_.get(), "MEMORY", nullptr, &cache_), "cannot keep tickets"));
+    TRIBUTARY_TRY(check(krb5_cc_new_unique(library_.get(), "MEMORY", nullptr, &cache_),
+                        "cannot store Kerberos tickets"));
     TRIBUTARY_TRY(login.uses_keytab ? log_in_with_keytab(login) : copy_ticket_cache(login));
     Result<TimestampMs> expiry = 0;
     for (const std::string& name : service_hosts(host))
@@ -98,8 +98,8 @@ class ServiceTicket {
                          krb5_principal_compare(library, wanted, client_) != 0;
     krb5_free_principal(library, wanted);
     if (is_same) return {};
-    return fail(Errc::kDenied,
-                fmt::format("the Kerberos ticket cache is not that of {0}; run kinit {0}", login.principal));
+    return fail(Errc::kDenied, fmt::format("the Kerberos ticket cache does not belong to {0}; run kinit {0}",
+                                           login.principal));
   }
 
   // The realm is what domain_realm in krb5.conf says, or else the client's.
@@ -161,7 +161,7 @@ class KerberosClientExchange final : public ClientExchange {
                              GSS_C_NO_CHANNEL_BINDINGS, &in, nullptr, &out.handle, nullptr, nullptr);
     is_established_ = major == GSS_S_COMPLETE;
     if (is_established_ || major == GSS_S_CONTINUE_NEEDED) return client_token(text_of(out));
-    return gss_failure(fmt::format("the Kerberos login at {:?} has failed", ticket_->server), major, minor);
+    return gss_failure(fmt::format("Kerberos authentication to {:?} failed", ticket_->server), major, minor);
   }
 
   const std::shared_ptr<ServiceTickets> source_;
@@ -213,14 +213,14 @@ Result<ClientPtr> make_kerberos_client(const LoginContext& context, const config
       module != nullptr && module->is_true("useKeyTab") && !module->option("principal").empty();
   if (module == nullptr || (!uses_keytab && !module->is_true("useTicketCache")))
     return fail(Errc::kInvalidArgument,
-                fmt::format("a login by GSSAPI, which is the default mechanism, needs {} with {} and either "
+                fmt::format("GSSAPI, the default SASL mechanism, needs {} with {} and either "
                             "useTicketCache=true, or useKeyTab=true, keyTab and principal",
                             context.origin, kKerberosModule));
   constexpr std::string_view kServiceKey = "sasl.kerberos.service.name";
   const std::string service = settings.get(kServiceKey), of_module = module->option("serviceName");
   if (service.empty() && of_module.empty())
     return fail(Errc::kInvalidArgument,
-                fmt::format("a login by GSSAPI needs {}, the first part of the brokers' principals",
+                fmt::format("GSSAPI authentication needs {}, the first part of the brokers' principals",
                             settings.name_of(kServiceKey)));
   if (!service.empty() && !of_module.empty() && service != of_module)
     return fail(Errc::kInvalidArgument, fmt::format("{} differs from serviceName in {}",

@@ -63,7 +63,7 @@ class KerberosServer final : public Mechanism {
                                                &out.handle, &flags, nullptr, nullptr);
       if (major == GSS_S_CONTINUE_NEEDED) return Turn{text_of(out)};
       if (major == GSS_S_COMPLETE) major = gss_display_name(&minor, client.handle, &name.handle, nullptr);
-      if (major != GSS_S_COMPLETE) return gss_failure("the ticket is refused", major, minor);
+      if (major != GSS_S_COMPLETE) return gss_failure("the ticket is rejected", major, minor);
       principal_ = text_of(name);
       if ((flags & GSS_C_ANON_FLAG) != 0 || principal_.starts_with("WELLKNOWN/"))
         return fail(Errc::kDenied, "the ticket is anonymous");
@@ -112,7 +112,7 @@ Result<MechanismPtr> make_kerberos_server(const LoginContext& context,
     return fail(
         Errc::kInvalidArgument,
         fmt::format("GSSAPI has no key: set {} to {} required useKeyTab=true keyTab=\"FILE\" "
-                    "principal=\"kafka/HOST@REALM\"; or name other mechanisms in sasl.enabled.mechanisms",
+                    "principal=\"kafka/HOST@REALM\"; or list other mechanisms in sasl.enabled.mechanisms",
                     context.origin, kKerberosModule));
   constexpr std::string_view kRulesKey = "sasl.kerberos.principal.to.local.rules";
   TRIBUTARY_ASSIGN(std::string realm, default_realm());

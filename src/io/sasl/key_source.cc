@@ -32,7 +32,7 @@ class LastKeys {
     if (!parsed) source_.faults.add();
     if (!parsed && text.empty()) (void)parse(fallback);
     if (!parsed && fault.empty())
-      warn_(fmt::format("cannot read the keys for OAUTHBEARER; {} keys from before stay in use: {}",
+      warn_(fmt::format("cannot read the keys for OAUTHBEARER; {} previously loaded keys remain in use: {}",
                         keys->size(), parsed.error().message));
     fault = parsed ? "" : parsed.error().message;
     return fault.empty();
@@ -43,9 +43,9 @@ class LastKeys {
     if (!keys->empty()) return std::nullopt;
     const std::string why = !fault.empty()
                                 ? fault + "; check the provider, and sasl.oauthbearer.jwks.endpoint.url"
-                            : text.empty() ? "it waits for " + name_
+                            : text.empty() ? "it is waiting for " + name_
                                            : lack_of_keys();
-    return Trouble{Trouble::Kind::kAdmitsNobody, "it has no keys of the identity provider: " + why};
+    return Trouble{Trouble::Kind::kAdmitsNobody, "it has no keys from the identity provider: " + why};
   }
 
   std::shared_ptr<const KeySet> keys = std::make_shared<const KeySet>();
@@ -136,9 +136,9 @@ class FetchedKeys final : public KeySource {
     if (fault.empty()) return std::nullopt;
     if (saved)
       return Trouble{Trouble::Kind::kOldKeys,
-                     "it uses saved keys, and learns of no new ones; check the identity provider: " + fault};
-    return Trouble{Trouble::Kind::kNoRestart,
-                   fmt::format("{}, and the identity provider fails: {}", saved.error().message, fault)};
+                     "it uses saved keys, and cannot fetch new ones; check the identity provider: " + fault};
+    return Trouble{Trouble::Kind::kNoRestart, fmt::format("{}, and the identity provider is unavailable: {}",
+                                                          saved.error().message, fault)};
   }
 
  private:

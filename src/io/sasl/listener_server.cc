@@ -36,11 +36,11 @@ class ConfiguredServer final : public ListenerServer {
                      {{"listener", offers_->listener}, {"mechanism", offer.name}},
                      static_cast<double>(counter.value()));
       };
-      count("successful_authentication_total", "Logins by SASL that have succeeded.", offer.logins);
-      count("failed_authentication_total", "Logins by SASL that have failed.", offer.failed_logins);
-      count("successful_reauthentication_total", "Sessions that were renewed.", offer.renewals);
-      count("failed_reauthentication_total", "Renewals of sessions that have failed.", offer.failed_renewals);
-      count("expired_connections_killed_count", "Connections closed at the end of their session.",
+      count("successful_authentication_total", "Successful SASL authentications.", offer.logins);
+      count("failed_authentication_total", "Failed SASL authentications.", offer.failed_logins);
+      count("successful_reauthentication_total", "Successful SASL re-authentications.", offer.renewals);
+      count("failed_reauthentication_total", "Failed SASL re-authentications.", offer.failed_renewals);
+      count("expired_connections_killed_count", "Connections closed because their SASL session expired.",
             offer.expired_sessions);
       offer.mechanism()->report(sink, offers_->listener);
     }

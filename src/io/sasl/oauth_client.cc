@@ -25,7 +25,7 @@ std::map<std::string, std::string> options_behind(const JaasModule& module, std:
 // A token need not be a JWT: only the server has to understand it.
 Result<BearerTokens::Fetched> with_lifetime(std::string token, int64_t lifetime_ms, const Clock& clock) {
   if (token.empty() || !std::ranges::all_of(token, [](char c) { return c > ' ' && c < 0x7F; }))
-    return fail(Errc::kInvalidArgument, fmt::format("what {} gives is not a token", kEndpointKey));
+    return fail(Errc::kInvalidArgument, fmt::format("the value from {} is not a token", kEndpointKey));
   const auto claims = parse_jwt(token).and_then(&Jwt::claims);
   if (const auto expiry = claims ? time_claim(*claims, "exp") : std::nullopt)
     lifetime_ms = std::min(lifetime_ms, *expiry - clock.wall_ms());
@@ -119,7 +119,7 @@ class OAuthClient final : public Client {
 
     ClientToken step(ByteView challenge) override {
       if (!message.empty()) return client_token(std::exchange(message, ""));
-      if (is_refused) return fail(Errc::kDenied, "the server has refused the token");
+      if (is_refused) return fail(Errc::kDenied, "the server rejected the token");
       if (challenge.empty()) return std::nullopt;
       is_refused = true;
       tokens->distrust();
@@ -155,7 +155,7 @@ Result<ClientPtr> make_oauth_client(const LoginContext& context, const config::S
     return fail(
         Errc::kInvalidArgument,
         fmt::format(
-            "a login by OAUTHBEARER needs {}: the provider's token endpoint, or file:///PATH of a token",
+            "OAUTHBEARER authentication needs {}: the provider's token endpoint, or file:///PATH of a token",
             settings.name_of(kEndpointKey)));
   }
   TRIBUTARY_ASSIGN(ProviderAddress address, ProviderAddress::of(settings, kEndpointKey, &module));

@@ -117,7 +117,7 @@ class OAuthServer final : public Mechanism {
     return fail(Errc::kWouldBlock,
                 keys.set->empty()
                     ? "the keys of the identity provider"
-                    : fmt::format("the identity provider's word on the key {}", shown(token.key_id)));
+                    : fmt::format("the identity provider's response about the key {}", shown(token.key_id)));
   }
 
   Result<nlohmann::json> trusted_claims(std::string_view text, KeySource::Time since) const {
@@ -178,8 +178,8 @@ Result<MechanismPtr> make_oauth_server(const LoginContext& context, const config
   const JaasModule* module = context.find(kOAuthModule);
   if (asks_for_unsigned_tokens(module, settings)) {
     options.on_warning(
-        fmt::format("OAUTHBEARER accepts unsigned tokens because of the unsecured options in {}: anybody "
-                    "can log in as any user. Remove them, and set {}",
+        fmt::format("OAUTHBEARER accepts unsigned tokens because of the unsecured options in {}: anybody can "
+                    "authenticate as any user. Remove them, and set {}",
                     context.origin, kJwksKey));
     return make_unsecured_server(*module);
   }

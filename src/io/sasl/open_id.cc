@@ -96,8 +96,9 @@ class DiscoveredProvider final : public OpenIdProvider {
     TRIBUTARY_ASSIGN(const std::string text, document_.get(cancelled));
     const nlohmann::json document = read_json(text);
     if (const std::string issuer = text_member(document, "issuer"); issuer != options_.issuer)
-      return fail(Errc::kInvalidArgument, fmt::format("{} names the issuer {}, but admin.oidc.issuer is {:?}",
-                                                      document_.name(), shown(issuer), options_.issuer));
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("{} reports the issuer {}, but admin.oidc.issuer is {:?}", document_.name(),
+                              shown(issuer), options_.issuer));
     const auto address = [&](const std::string& name) -> Result<ProviderAddress> {
       const std::string url = text_member(document, name);
       if (is_protected_url(url) && (url.starts_with("https:") || !options_.issuer.starts_with("https:")))
@@ -146,7 +147,7 @@ class DiscoveredProvider final : public OpenIdProvider {
 
   Result<nlohmann::json> trusted_claims(const Discovery& found, const std::string& id_token,
                                         const std::atomic<bool>& cancelled) const {
-    if (id_token.empty()) return fail(Errc::kDenied, found.token.name() + " answers without an ID token");
+    if (id_token.empty()) return fail(Errc::kDenied, found.token.name() + " responded without an ID token");
     TRIBUTARY_ASSIGN(nlohmann::json claims, signed_claims(found, id_token, cancelled));
     TRIBUTARY_TRY(check_claims(claims, {"sub", kIdTokenSkewMs, true, options_.issuer, {options_.client_id}},
                                clock_.wall_ms()));
@@ -163,14 +164,14 @@ class DiscoveredProvider final : public OpenIdProvider {
     auto claims = signed_claims(found, trim(text), cancelled);
     if (!claims)
       return fail(claims.error().code,
-                  fmt::format("{} answers with neither JSON nor a valid signed token: {}",
+                  fmt::format("{} responded with neither JSON nor a valid signed token: {}",
                               found.user_info->name(), claims.error().message));
     const bool is_for_us =
         !claims->contains("aud") || std::ranges::count(list_claim(*claims, "aud"), options_.client_id) > 0;
     if (is_for_us && (!claims->contains("iss") || text_member(*claims, "iss") == options_.issuer))
       return claims;
-    return fail(Errc::kDenied,
-                found.user_info->name() + " answers with a token of another issuer, or for another client");
+    return fail(Errc::kDenied, found.user_info->name() +
+                                   " responded with a token from another issuer, or for another client");
   }
 
   Status add_user_info(const Discovery& found, const std::string& access_token, nlohmann::json& claims,

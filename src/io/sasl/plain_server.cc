@@ -58,11 +58,10 @@ class PlainServer final : public Mechanism {
 
 Result<MechanismPtr> make_plain_server(const LoginContext& context) {
   if (context.find(kPlainModule) != nullptr) return std::make_shared<PlainServer>(context);
-  return fail(
-      Errc::kInvalidArgument,
-      fmt::format("PLAIN has no users: set {} to {} required user_NAME=\"PASSWORD\"; Of the JVM options, "
-                  "nodes read only -Djava.security.auth.login.config in KAFKA_OPTS",
-                  context.origin, kPlainModule));
+  return fail(Errc::kInvalidArgument,
+              fmt::format("PLAIN has no users: set {} to {} required user_NAME=\"PASSWORD\"; The only JVM "
+                          "option that nodes read from KAFKA_OPTS is -Djava.security.auth.login.config",
+                          context.origin, kPlainModule));
 }
 
 }  // namespace tributary::sasl

@@ -101,7 +101,7 @@ Result<std::string> ProviderAddress::body_of(const Result<http::Answer>& answer)
   if (answer->is_success()) return std::string(as_text(answer->body));
   const nlohmann::json document = read_json(as_text(answer->body));
   const std::string error = text_member(document, "error"), details = http::error_description(document);
-  return fail(Errc::kIo, fmt::format("{} answers with status {}{}{}", name(), answer->status,
+  return fail(Errc::kIo, fmt::format("{} responded with status {}{}{}", name(), answer->status,
                                      error.empty() ? "" : " and the error " + shown(error),
                                      details.empty() ? "" : fmt::format(" ({})", details)));
 }

@@ -21,7 +21,7 @@ Result<std::string> SavedKeys::load() const {
 }
 
 Status SavedKeys::save(const std::string& text) {
-  if (path_.empty()) return fail(Errc::kUnsupported, "it needs the provider to start");
+  if (path_.empty()) return fail(Errc::kUnsupported, "it needs the identity provider in order to start");
   const Lock lock(mutex_);
   if (load() == text) return {};
   std::error_code ignored;  // open() tells

@@ -76,7 +76,7 @@ class ScramServer final : public Mechanism {
             "of librdkafka before 2.6.1");
       // Some clients leave their authorization id out here.
       if (last->header != first_.header && last->header != "n,,")
-        return refuse("the final message has another header than the first");
+        return refuse("the final message has a different header from the first");
       if (!first_.by_token) return verify(*last, Login{first_.user});
       const auto found = server_.users_->find_token(first_.user);
       if (!found) return refuse(fmt::format("there is no delegation token {}", shown(first_.user)));

@@ -62,18 +62,19 @@ class Session final : public ServerSession {
         [[likely]]
       return {Route::Kind::kServe};
     if (state_ == State::kServing) return route_after_login(frame, now_ns);
-    if (state_ == State::kFailed) return {Route::Kind::kClose, "a request after a failed login"};
+    if (state_ == State::kFailed) return {Route::Kind::kClose, "a request after failed authentication"};
     if (frame.size() > offers_->max_frame_bytes)
-      return end(Route::Kind::kClose, "a request above sasl.server.max.receive.size during a login");
+      return end(Route::Kind::kClose,
+                 "a request larger than sasl.server.max.receive.size during authentication");
     return state_ == State::kTokens ? route_token(frame) : route_before_handshake(frame);
   }
 
   Step take(ByteView frame, int64_t now_ns) override {
-    if (state_ == State::kFailed) return fail_with(std::nullopt, "a request after a failed login");
+    if (state_ == State::kFailed) return fail_with(std::nullopt, "a request after failed authentication");
     if (state_ != State::kTokens) return take_handshake(frame, now_ns);
     if (!exchange_)
       return fail_with(std::nullopt,
-                       "the client renews its session with another mechanism than it logged in with");
+                       "the client tried to re-authenticate with a different mechanism than it first used");
     return has_bare_tokens_ ? take_bare_token(frame, now_ns) : take_authenticate(frame, now_ns);
   }
 
@@ -85,13 +86,12 @@ class Session final : public ServerSession {
   Route route_before_handshake(ByteView frame) {
     if (has_key(frame, wire::ApiKey::kSaslHandshake)) return {Route::Kind::kLogin};
     if (!has_key(frame, wire::ApiKey::kApiVersions))
-      return end(
-          Route::Kind::kClose,
-          fmt::format(
-              "{} before a login; {} offers {}. Set security.protocol and sasl.mechanism in the client",
-              api_of(frame), offers_->listener, fmt::join(names(), ", ")));
+      return end(Route::Kind::kClose,
+                 fmt::format("{} before authentication; {} offers {}. Set security.protocol and "
+                             "sasl.mechanism in the client",
+                             api_of(frame), offers_->listener, fmt::join(names(), ", ")));
     if (state_ == State::kHasVersions)
-      return end(Route::Kind::kClose, "a second ApiVersions before the login");
+      return end(Route::Kind::kClose, "a second ApiVersions before authentication");
     // A request that is answered with an error does not count.
     const auto asked = DecodedRequest<wire::ApiVersionsRequest>::decode(frame);
     if (asked && wire::is_well_formed(asked->body, asked->header.api_version)) state_ = State::kHasVersions;
@@ -101,9 +101,8 @@ class Session final : public ServerSession {
   Route route_token(ByteView frame) {
     if (has_bare_tokens_ || !exchange_ || has_key(frame, wire::ApiKey::kSaslAuthenticate))
       return {Route::Kind::kLogin};
-    return end(
-        Route::Kind::kRefuse,
-        describe(told_failure_.empty() ? api_of(frame) + " in the middle of the login" : told_failure_));
+    return end(Route::Kind::kRefuse,
+               describe(told_failure_.empty() ? api_of(frame) + " during authentication" : told_failure_));
   }
 
   // The broker answers a handshake that is not taken here with ILLEGAL_SASL_STATE.
@@ -113,8 +112,8 @@ class Session final : public ServerSession {
     if (now_ns <= end_ns_) return {Route::Kind::kServe};
     offer_->expired_sessions.add();
     return end(Route::Kind::kClose,
-               fmt::format("the {} session of {} has ended, and the client has not renewed it", offer_->name,
-                           shown(principal_->text)));
+               fmt::format("the {} session of {} has expired, and the client has not re-authenticated",
+                           offer_->name, shown(principal_->text)));
   }
 
   Route end(Route::Kind kind, std::string why) {
@@ -187,7 +186,7 @@ class Session final : public ServerSession {
     const int64_t waited_ms = (now_ns - *waits_since_ns_) / kNsPerMs;
     if (waited_ms < kLongestWaitMs)
       return {std::nullopt, {}, std::clamp<int64_t>(waited_ms / 2, 20, 500), {}};
-    return fail_with(std::nullopt, fmt::format("it has waited {} s for {}; the client may try again",
+    return fail_with(std::nullopt, fmt::format("the broker has waited {} s for {}; the client may try again",
                                                waited_ms / 1000, awaited));
   }
 
@@ -203,13 +202,13 @@ class Session final : public ServerSession {
       return refuse(fmt::format("the user's name has {} bytes", login.user.size()));
     if (!principal_ || *principal_ == security::Principal::of_user(login.user, login.by_token))
       return outcome;
-    return refuse(
-        principal_->name() == login.user
-            ? fmt::format("user {} changes between a password and a delegation token", shown(login.user))
-            : fmt::format("the session of user {} is renewed by user {}", shown(principal_->name()),
-                          shown(login.user)),
-        fmt::format("Cannot change principals during re-authentication from User.{}: User.{}",
-                    principal_->name(), login.user));
+    return refuse(principal_->name() == login.user
+                      ? fmt::format("user {} tried to switch between a password and a delegation token",
+                                    shown(login.user))
+                      : fmt::format("user {1} tried to re-authenticate the session of user {0}",
+                                    shown(principal_->name()), shown(login.user)),
+                  fmt::format("Cannot change principals during re-authentication from User.{}: User.{}",
+                              principal_->name(), login.user));
   }
 
   // Returns the lifetime of the session, or 0 if it has no end.
@@ -243,7 +242,8 @@ class Session final : public ServerSession {
 
   std::string describe(const std::string& cause) const {
     if (offer_ == nullptr) return cause;
-    return fmt::format("{} {} failed: {}", offer_->name, principal_ ? "re-authentication" : "login", cause);
+    return fmt::format("{} {} failed: {}", offer_->name, principal_ ? "re-authentication" : "authentication",
+                       cause);
   }
 
   std::vector<std::string_view> names() const {

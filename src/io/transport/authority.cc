@@ -60,13 +60,12 @@ class Authority {
     TRIBUTARY_ASSIGN(certificate_, read_certificate(certificate_file_));
     if (X509_check_private_key(certificate_.get(), key_.get()) != 1 ||
         X509_check_ca(certificate_.get()) == 0) {
-      return fail(Errc::kCorruption,
-                  fmt::format("{} is not the certificate of an authority with the key {}; restore both "
-                              "from a copy, or use a new directory",
-                              certificate_file_.string(), key_file_.string()));
+      return fail(Errc::kCorruption, fmt::format("{} is not the certificate of a CA with the key {}; restore "
+                                                 "both from a backup, or use a new directory",
+                                                 certificate_file_.string(), key_file_.string()));
     }
     if (const auto fault = time_fault(certificate_.get(), now_)) {
-      return fail(Errc::kOutOfRange, fmt::format("{} {}; make a new authority in a new directory",
+      return fail(Errc::kOutOfRange, fmt::format("{} {}; create a new CA in a new directory",
                                                  certificate_file_.string(), *fault));
     }
     return described(certificate_file_, is_new ? Action::kCreated : Action::kKept, certificate_.get());
@@ -93,7 +92,7 @@ class Authority {
       return fail(Errc::kExists,
                   fmt::format("{} {}; choose another name, or remove the file", path.string(), what));
     };
-    if (!old || X509_verify(old->get(), key_.get()) != 1) return refuse("is not from this authority");
+    if (!old || X509_verify(old->get(), key_.get()) != 1) return refuse("was not issued by this CA");
     if (alternative_names(old->get()).empty() == holder.hosts.empty()) return {};
     return refuse(holder.hosts.empty() ? "belongs to a node" : "belongs to a client");
   }

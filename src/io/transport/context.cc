@@ -47,7 +47,7 @@ Result<Versions> enabled_versions(const SecuritySettings& settings) {
   }
   if (versions.v12 || versions.v13) return versions;
   return bad_setting(settings, "ssl.enabled.protocols",
-                     "has only versions that are not safe; use TLSv1.2 and TLSv1.3");
+                     "has only versions that are insecure; use TLSv1.2 and TLSv1.3");
 }
 
 // Switches off the versions for which no suite is listed.
@@ -61,7 +61,8 @@ Status set_suites(SSL_CTX* openssl, const SecuritySettings& settings, Versions& 
     if (own_name == "(NONE)") {
       return bad_setting(
           settings, "ssl.cipher.suites",
-          fmt::format("has the unknown suite {:?}; use IANA's names, as in TLS_AES_128_GCM_SHA256", name));
+          fmt::format("has the unknown cipher suite {:?}; use IANA's names, as in TLS_AES_128_GCM_SHA256",
+                      name));
     }
     std::string& suites = own_name.starts_with("TLS_") ? suites13 : suites12;
     suites += fmt::format("{}{}", suites.empty() ? "" : ":", own_name);
@@ -73,7 +74,7 @@ Status set_suites(SSL_CTX* openssl, const SecuritySettings& settings, Versions& 
   ERR_clear_error();
   if (versions.v12 || versions.v13) return {};
   return bad_setting(settings, "ssl.cipher.suites",
-                     "has no safe suite for the versions in ssl.enabled.protocols");
+                     "has no secure cipher suite for the versions in ssl.enabled.protocols");
 }
 
 Status set_protocol(const Context& context) {
@@ -145,7 +146,7 @@ Status set_client_auth(const Context& context) {
     return bad_setting(context.settings, "ssl.client.auth", "must be required, requested or none");
   if (context.stores.trusted.empty()) {
     return bad_setting(context.settings, "ssl.client.auth",
-                       fmt::format("is {}, but no authority for clients is set; set {}", wish,
+                       fmt::format("is {}, but no CA for client certificates is set; set {}", wish,
                                    context.settings.name_of("ssl.truststore.location")));
   }
   SSL_CTX_set_verify(
@@ -161,8 +162,9 @@ Status set_up_server(Context& context) {
   SSL_CTX* openssl = context.openssl.get();
   const SecuritySettings& settings = context.settings;
   if (!context.stores.key) {
-    return bad_setting(settings, "ssl.keystore.location",
-                       "is not set, but TLS needs a key and a certificate; `tributary tls init` makes them");
+    return bad_setting(
+        settings, "ssl.keystore.location",
+        "is not set, but TLS needs a key and a certificate; `tributary tls init` creates them");
   }
   auto rules = PrincipalRules::parse(settings.get("ssl.principal.mapping.rules"));
   if (!rules)

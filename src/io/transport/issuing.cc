@@ -55,7 +55,7 @@ Result<Certificate> issue_certificate(const CertificateOrder& order, EVP_PKEY* k
   }
   if (good && X509_sign(certificate, signer, EVP_sha256()) > 0) return made;
   return fail(Errc::kIo,
-              fmt::format("cannot make the certificate of {}: {}", order.common_name, openssl_error()));
+              fmt::format("cannot create the certificate of {}: {}", order.common_name, openssl_error()));
 }
 
 }  // namespace tributary::transport

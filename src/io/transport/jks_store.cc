@@ -53,7 +53,7 @@ std::string java_password(const Password& password) {
 // The protected key is a salt, the key XOR a chain of digests, and a digest of the key.
 Result<std::string> recover_jks_key(std::string_view der, const Password& password) {
   const Owned<X509_SIG, X509_SIG_free> wrapped(from_der(d2i_X509_SIG, der));
-  if (!wrapped) return fail(Errc::kCorruption, "has a damaged key");
+  if (!wrapped) return fail(Errc::kCorruption, "has a corrupt key");
   const X509_ALGOR* algorithm = nullptr;
   const ASN1_OCTET_STRING* octets = nullptr;
   X509_SIG_get0(wrapped.get(), &algorithm, &octets);
@@ -99,7 +99,7 @@ Result<StoreEntries> decode_jks(std::string_view bytes, const StoreAccess& acces
   }
   const std::string_view covered = bytes.substr(0, bytes.size() - in.left());
   const std::string_view digest = in.take(kJksDigestSize);
-  if (!in.ok() || !known) return fail(Errc::kCorruption, "is a JKS store that is cut short or damaged");
+  if (!in.ok() || !known) return fail(Errc::kCorruption, "is a JKS store that is truncated or corrupt");
   // Like Java, this checks the store only if a password is set.
   if (access.store.text &&
       digest != crypto::sha1(java_password(access.store) + "Mighty Aphrodite" + std::string(covered)))

@@ -31,7 +31,7 @@ Result<PemBlock> take_block(std::string_view& text) {
   text.remove_prefix(std::min(text.size(), block.label.size() + kPemDashes.size()));
   const size_t size = text.find(kPemDashes);
   if (size == std::string_view::npos || !text.substr(size).starts_with(end))
-    return fail(Errc::kCorruption, "is cut short: a BEGIN line has no END line");
+    return fail(Errc::kCorruption, "is truncated: a BEGIN line has no END line");
   std::string_view body = text.substr(0, size);
   text.remove_prefix(size + end.size());
   std::string base64;
@@ -46,7 +46,7 @@ Result<PemBlock> take_block(std::string_view& text) {
   }
   auto der = from_base64(base64);
   if (!der || der->empty())
-    return fail(Errc::kCorruption, "is damaged: the text between BEGIN and END is not Base64");
+    return fail(Errc::kCorruption, "is corrupt: the text between BEGIN and END is not Base64");
   block.der = *std::move(der);
   return block;
 }
@@ -73,7 +73,7 @@ Result<std::string> key_of_block(PemBlock block, const Password& password) {
   if (!block.cipher.empty()) return decrypt_old_key(std::move(block), password);
   if (block.label != "ENCRYPTED PRIVATE KEY") return std::move(block.der);
   const Owned<X509_SIG, X509_SIG_free> encrypted(from_der(d2i_X509_SIG, block.der));
-  if (!encrypted) return fail(Errc::kCorruption, "has a damaged key");
+  if (!encrypted) return fail(Errc::kCorruption, "has a corrupt key");
   const std::string secret = password.text.value_or("");
   const Owned<PKCS8_PRIV_KEY_INFO, PKCS8_PRIV_KEY_INFO_free> key(
       PKCS8_decrypt(encrypted.get(), secret.c_str(), static_cast<int>(secret.size())));
@@ -100,14 +100,14 @@ Result<StoreEntries> decode_pem(std::string_view text, const StoreAccess& access
         block.label == "TRUSTED CERTIFICATE") {
       // Windows calls a bundle CERTIFICATE, too.
       const auto bundle = decode_pkcs7(block.der);
-      if (is_bundle && !bundle) return fail(Errc::kCorruption, "has a damaged PKCS7 block");
+      if (is_bundle && !bundle) return fail(Errc::kCorruption, "has a corrupt PKCS7 block");
       std::ranges::move(bundle.value_or(std::vector{block.der}), std::back_inserter(entries.certificates));
     } else if (block.label.ends_with("PRIVATE KEY") && access.key) {
       TRIBUTARY_ASSIGN(std::string key, key_of_block(std::move(block), *access.key));
       entries.keys.push_back(std::move(key));
     }
   }
-  if (ends_in_begin_line(text)) return fail(Errc::kCorruption, "is cut short in a BEGIN line");
+  if (ends_in_begin_line(text)) return fail(Errc::kCorruption, "is truncated in a BEGIN line");
   return entries;
 }
 

@@ -24,7 +24,7 @@ Status add_bag(const PKCS12_SAFEBAG* bag, const StoreAccess& access, StoreEntrie
   const int kind = PKCS12_SAFEBAG_get_nid(bag);
   if (kind == NID_certBag && PKCS12_SAFEBAG_get_bag_nid(bag) == NID_x509Certificate) {
     const Certificate certificate(PKCS12_SAFEBAG_get1_cert(bag));
-    if (!certificate) return fail(Errc::kCorruption, "has a damaged certificate");
+    if (!certificate) return fail(Errc::kCorruption, "has a corrupt certificate");
     entries.certificates.push_back(to_der(i2d_X509, certificate.get()));
   } else if (kind == NID_keyBag && access.key) {
     entries.keys.push_back(to_der(i2d_PKCS8_PRIV_KEY_INFO, PKCS12_SAFEBAG_get0_p8inf(bag)));
@@ -47,7 +47,7 @@ Status add_safe(PKCS7* safe, const StoreAccess& access, StoreEntries& entries) {
     if (!bags) return access.store.refused_by("the store");
   } else {
     bags.reset(PKCS12_unpack_p7data(safe));
-    if (!bags) return fail(Errc::kCorruption, "is a damaged PKCS12 store");
+    if (!bags) return fail(Errc::kCorruption, "is a corrupt PKCS12 store");
   }
   for (int i = 0; i < sk_PKCS12_SAFEBAG_num(bags.get()); ++i)
     TRIBUTARY_TRY(add_bag(sk_PKCS12_SAFEBAG_value(bags.get(), i), access, entries));
@@ -58,13 +58,13 @@ Status add_safe(PKCS7* safe, const StoreAccess& access, StoreEntries& entries) {
 
 Result<StoreEntries> decode_pkcs12(std::string_view bytes, const StoreAccess& access) {
   const Owned<PKCS12, PKCS12_free> store(from_der(d2i_PKCS12, bytes));
-  if (!store) return fail(Errc::kCorruption, "is cut short, or is neither PEM nor PKCS12 nor JKS");
+  if (!store) return fail(Errc::kCorruption, "is truncated, or is neither PEM nor PKCS12 nor JKS");
   const auto verify = [&](const char* text, int size) { return PKCS12_verify_mac(store.get(), text, size); };
   // Like Java, this reads what is not encrypted if no password is set.
   if (access.store.text && PKCS12_mac_present(store.get()) == 1 && with_password(access.store, verify) != 1)
     return access.store.refused_by("the store");
   const Owned<STACK_OF(PKCS7), free_safes> safes(PKCS12_unpack_authsafes(store.get()));
-  if (!safes) return fail(Errc::kCorruption, "is a damaged PKCS12 store");
+  if (!safes) return fail(Errc::kCorruption, "is a corrupt PKCS12 store");
   StoreEntries entries;
   for (int i = 0; i < sk_PKCS7_num(safes.get()); ++i)
     TRIBUTARY_TRY(add_safe(sk_PKCS7_value(safes.get(), i), access, entries));

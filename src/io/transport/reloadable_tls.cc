@@ -119,7 +119,7 @@ std::string ReloadableTls::why_closed(TimestampMs now) const {
     return fmt::format("its certificate in {} has expired; renew it", stores.chain_source);
   if (context->settings.get("ssl.client.auth") == "required" && !stores.trusted.empty() &&
       std::ranges::all_of(stores.trusted, has_expired))
-    return fmt::format("all authorities in {} have expired; add a valid one", stores.trust_source);
+    return fmt::format("all CA certificates in {} have expired; add a valid one", stores.trust_source);
   return "";
 }
 

@@ -43,9 +43,10 @@ Status verify_own_chain(const Context& context, int purpose, TimestampMs now) {
   const std::string trust = stores.trusted.empty() ? "the system's trust store" : stores.trust_source;
   switch (error) {
     case X509_V_ERR_INVALID_PURPOSE:
-      return fail(Errc::kInvalidArgument,
-                  fmt::format("the certificate is not for {}: {}; issue one for serverAuth and clientAuth",
-                              purpose == X509_PURPOSE_SSL_CLIENT ? "clientAuth" : "serverAuth", name));
+      return fail(
+          Errc::kInvalidArgument,
+          fmt::format("the certificate is not valid for {}: {}; issue one for serverAuth and clientAuth",
+                      purpose == X509_PURPOSE_SSL_CLIENT ? "clientAuth" : "serverAuth", name));
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
@@ -83,14 +84,14 @@ void add_warnings(const ListenerToCheck& listener, const Context& context, Times
                   TlsFindings& found) {
   X509* leaf = context.stores.chain.front().get();
   if (!listener.advertised_host.empty() && !names_host(leaf, listener.advertised_host)) {
-    found.warnings.push_back(fmt::format(
-        "{} advertises {}, but its certificate names {}; clients that check host names will refuse it, so "
-        "change advertised.listeners or the certificate in {}",
-        listener.name, listener.advertised_host, shown_hosts(leaf), context.stores.chain_source));
+    found.warnings.push_back(
+        fmt::format("{} advertises {}, but its certificate lists {}; clients that check host names will "
+                    "reject it, so change advertised.listeners or the certificate in {}",
+                    listener.name, listener.advertised_host, shown_hosts(leaf), context.stores.chain_source));
   }
   for (const std::string& version : listener.settings.get_list("ssl.enabled.protocols")) {
     if (version == "TLSv1.2" || version == "TLSv1.3") continue;
-    found.warnings.push_back(fmt::format("{} lists {}, which is not safe and stays off",
+    found.warnings.push_back(fmt::format("{} lists {}, which is insecure and remains disabled",
                                          listener.settings.name_of("ssl.enabled.protocols"), version));
   }
   for (const CertificateInUse& certificate : context.certificates) {
@@ -107,7 +108,7 @@ Status check_usable(const Context& context, NodeUse use, TimestampMs now) {
   Status good = use == NodeUse::kClient ? Status{} : verify_own_chain(context, X509_PURPOSE_SSL_SERVER, now);
   if (good && use != NodeUse::kServer) good = verify_own_chain(context, X509_PURPOSE_SSL_CLIENT, now);
   if (good) return {};
-  return fail(Errc::kInvalidArgument, "nodes would refuse each other, because " + good.error().message);
+  return fail(Errc::kInvalidArgument, "nodes would reject each other, because " + good.error().message);
 }
 
 Status check_same_names(const Context& old, const Context& next) {
@@ -115,11 +116,10 @@ Status check_same_names(const Context& old, const Context& next) {
   const X509 *before = old.stores.chain.front().get(), *after = next.stores.chain.front().get();
   if (next.settings.get("ssl.allow.dn.changes") != "true" &&
       X509_NAME_cmp(X509_get_subject_name(before), X509_get_subject_name(after)) != 0) {
-    return fail(
-        Errc::kInvalidArgument,
-        fmt::format("{} has another subject than the current certificate, {}; to allow that, start the "
-                    "broker with ssl.allow.dn.changes=true",
-                    own_name(next.stores, after), shown(subject_of(before))));
+    return fail(Errc::kInvalidArgument,
+                fmt::format("{} has a different subject from the current certificate, {}; to allow that, "
+                            "start the broker with ssl.allow.dn.changes=true",
+                            own_name(next.stores, after), shown(subject_of(before))));
   }
   if (next.settings.get("ssl.allow.san.changes") == "true") return {};
   const std::vector<std::string> names = alternative_names(after);
@@ -140,7 +140,7 @@ Status check_keeps_host(const Context& old, const Context& next, const std::stri
       next.settings.get("ssl.allow.san.changes") == "true")
     return {};
   return fail(Errc::kInvalidArgument,
-              fmt::format("clients would refuse {}, because it names {}, but not the advertised host {}",
+              fmt::format("clients would reject {}, because it lists {}, but not the advertised host {}",
                           own_name(next.stores, after), shown_hosts(after), host));
 }
 
@@ -149,7 +149,7 @@ Status check_keeps_name(const Context& old, const Context& next, const std::set<
   if (!before || !names.contains(*before) || (after && names.contains(*after))) return {};
   return fail(
       Errc::kInvalidArgument,
-      fmt::format("nodes would refuse each other, because the new certificate gives {}, which is not in "
+      fmt::format("nodes would reject each other, because the new certificate maps to {}, which is not in "
                   "super.users; keep the name {}, or add the new one on all nodes and restart them first",
                   after ? shown("User:" + *after) : "no user name", shown("User:" + *before)));
 }
@@ -162,7 +162,7 @@ Status check_server_chain(const Context& client, std::string_view pem, const std
   while (X509* one = PEM_read_bio_X509(text.get(), nullptr, no_password, nullptr))
     sk_X509_push(chain.get(), certificates.emplace_back(one).get());
   ERR_clear_error();
-  if (certificates.empty()) return fail(Errc::kInvalidArgument, "it shows no certificate");
+  if (certificates.empty()) return fail(Errc::kInvalidArgument, "it presents no certificate");
   const Owned<X509_STORE_CTX, X509_STORE_CTX_free> check(X509_STORE_CTX_new());
   X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(client.openssl.get()), certificates.front().get(),
                       chain.get());
@@ -207,7 +207,7 @@ std::optional<std::string> expiry_warning(const CertificateInUse& certificate, T
   return fmt::format(
       "{} in {} {} on {}; {}", shown(certificate.subject), certificate.source,
       certificate.expires <= now ? "expired" : "expires", to_rfc3339(certificate.expires),
-      certificate.is_own ? renewal : "replace this authority, or remove it if nobody needs it");
+      certificate.is_own ? renewal : "replace this CA certificate, or remove it if it is no longer needed");
 }
 
 TlsFindings check_listener(const ListenerToCheck& listener, TimestampMs now) {

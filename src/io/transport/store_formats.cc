@@ -37,8 +37,9 @@ class OldCiphers {
 tl::unexpected<Error> Password::refused_by(std::string_view what) const {
   if (!text)
     return fail(Errc::kInvalidArgument, fmt::format("needs a password for {}; set {}", what, setting));
-  return fail(Errc::kInvalidArgument,
-              fmt::format("has another password for {} than the one in {}, or is damaged", what, setting));
+  return fail(
+      Errc::kInvalidArgument,
+      fmt::format("has a different password for {} than the one in {}, or is corrupt", what, setting));
 }
 
 std::optional<std::vector<std::string>> decode_pkcs7(std::string_view der) {

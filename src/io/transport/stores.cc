@@ -34,7 +34,7 @@ Result<std::string> read_store_file(const std::string& path) {
   if (!file || ::fstat(file.get(), &status) != 0) return failure();
   if (!S_ISREG(status.st_mode)) return fail(Errc::kInvalidArgument, "is not a regular file");
   if (status.st_size > kLargestStore)
-    return fail(Errc::kTooLarge, "is larger than 16 MiB, so it is no store");
+    return fail(Errc::kTooLarge, "is larger than 16 MiB, so it is not a key store or trust store");
   std::string bytes(static_cast<size_t>(status.st_size), '\0');
   const ssize_t size = ::read(file.get(), bytes.data(), bytes.size());
   if (size < 0) return failure();
@@ -108,11 +108,11 @@ Result<Store> fill_store(Store store, const Result<std::string>& bytes, const St
   if (!entries) return store.fault(entries.error().message);
   for (const std::string& der : entries->keys) {
     if (!store.keys.emplace_back(Decoded<Key, d2i_AutoPrivateKey, EVP_PKEY_up_ref>::of(der)))
-      return store.fault("has a key that is damaged or of an unknown kind");
+      return store.fault("has a key that is corrupt or of an unknown kind");
   }
   for (const std::string& der : entries->certificates) {
     if (!store.certificates.emplace_back(Decoded<Certificate, d2i_X509_AUX, X509_up_ref>::of(der)))
-      return store.fault("has a damaged certificate");
+      return store.fault("has a corrupt certificate");
   }
   return store;
 }
@@ -178,11 +178,10 @@ Status choose_key(Store& keys, Store& chain, Stores& stores) {
     chosen = &key;
   }
   if (chosen == nullptr) {
-    return fail(
-        Errc::kInvalidArgument,
-        fmt::format("the key in {} does not fit its certificate {}; put the key and the certificate that "
-                    "was issued for it into {}",
-                    keys.source, shown(subject_of(chain.certificates.front().get())), chain.title));
+    return fail(Errc::kInvalidArgument,
+                fmt::format("the key in {} does not match its certificate {}; put the key and the "
+                            "certificate that was issued for it into {}",
+                            keys.source, shown(subject_of(chain.certificates.front().get())), chain.title));
   }
   stores.key = std::move(*chosen);
   while (next != nullptr) {
@@ -290,9 +289,9 @@ Result<PemStores> read_as_pem(const SecuritySettings& settings) {
       pem.trusted += to_pem(certificate.get());
   }
   if (pem.trusted.empty() && !stores.trusted.empty())
-    return fail(
-        Errc::kInvalidArgument,
-        fmt::format("{} trusts no certificate for servers; add the servers' authority", stores.trust_source));
+    return fail(Errc::kInvalidArgument,
+                fmt::format("{} trusts no certificate for servers; add the servers' CA certificate",
+                            stores.trust_source));
   return pem;
 }
 

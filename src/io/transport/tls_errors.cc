@@ -24,24 +24,24 @@ std::string own_certificate_refused(const Context& context, int alert) {
   const Stores& stores = context.stores;
   const std::string_view peer = peer_of(context);
   if (!stores.key) {
-    return fmt::format("{} demands a client certificate; set {}", peer,
+    return fmt::format("{} requires a client certificate; set {}", peer,
                        context.settings.name_of("ssl.keystore.location"));
   }
   const X509* own = stores.chain.front().get();
   const std::string issuer = shown(issuer_of(stores.chain.back().get()));
   const std::string name = fmt::format("{} in {}", shown(subject_of(own)), stores.chain_source);
   if (alert == SSL_AD_UNKNOWN_CA) {
-    return fmt::format("{} does not trust {}, the issuer of {}; add that authority to its trust store", peer,
-                       issuer, name);
+    return fmt::format("{} does not trust {}, the issuer of {}; add that CA to its trust store", peer, issuer,
+                       name);
   }
   if (alert == SSL_AD_CERTIFICATE_EXPIRED) {
-    return fmt::format("{} says that {} or its issuer has expired; it is valid until {}", peer, name,
+    return fmt::format("{} reports that {} or its issuer has expired; it is valid until {}", peer, name,
                        to_rfc3339(valid_until(own)));
   }
   const std::string other = context.side == Side::kServer
-                                ? fmt::format("it has connected to another host than {}", shown_hosts(own))
-                                : "the certificate is not for clientAuth";
-  return fmt::format("{} has refused {} ({}): either {} does not trust {}, or {}", peer, name,
+                                ? fmt::format("it has connected to a host other than {}", shown_hosts(own))
+                                : "the certificate is not valid for clientAuth";
+  return fmt::format("{} rejected {} ({}): either {} does not trust {}, or {}", peer, name,
                      SSL_alert_desc_string_long(alert), peer, issuer, other);
 }
 
@@ -64,11 +64,11 @@ std::string explain_refused_chain(const Context& context, X509_STORE_CTX* check,
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return fmt::format(
-          "{} is not for the host {}: it names {}; connect by such a name, or issue a certificate "
-          "for this host",
+          "{} is not valid for the host {}: it lists {}; connect using one of these names, or issue a "
+          "certificate for this host",
           name, shown(host), shown_hosts(leaf));
     case X509_V_ERR_INVALID_PURPOSE:
-      return fmt::format("{} is not for {}; issue one with that extended key usage", part,
+      return fmt::format("{} is not valid for {}; issue one with that extended key usage", part,
                          context.side == Side::kServer ? "clientAuth" : "serverAuth");
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
@@ -76,8 +76,7 @@ std::string explain_refused_chain(const Context& context, X509_STORE_CTX* check,
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
       return fmt::format(
-          "{} is not trusted: the issuer {} is not in {}; add that authority to {}, or let {} "
-          "send its whole chain",
+          "{} is not trusted: the issuer {} is not in {}; add that CA to {}, or let {} send its whole chain",
           name, shown(issuer_of(faulty)), trust.empty() ? "the system's trust store" : trust,
           context.settings.name_of("ssl.truststore.location"), peer_of(context));
     default:
@@ -98,11 +97,11 @@ std::string explain_alert(const Context& context, int alert) {
       return no_common_version(context);
     case SSL_AD_HANDSHAKE_FAILURE:
       return fmt::format(
-          "{} has refused the TLS handshake; compare ssl.cipher.suites{}", peer_of(context),
-          context.stores.key ? "" : ", and set ssl.keystore.location if it demands a client certificate");
+          "{} rejected the TLS handshake; compare ssl.cipher.suites{}", peer_of(context),
+          context.stores.key ? "" : ", and set ssl.keystore.location if it requires a client certificate");
     default:
-      return fmt::format("{} has ended TLS with the alert \"{}\"; its log may say why", peer_of(context),
-                         SSL_alert_desc_string_long(alert));
+      return fmt::format("{} closed the TLS connection with the alert \"{}\"; its log may say why",
+                         peer_of(context), SSL_alert_desc_string_long(alert));
   }
 }
 
@@ -118,8 +117,8 @@ std::string explain_openssl_error(const Context& context) {
                          peer_of(context));
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
       return fmt::format(
-          "the client has shown no certificate, but {} is required; give it a key store with a "
-          "certificate from an authority in {}",
+          "the client presented no certificate, but {} is required; give it a key store with a certificate "
+          "from a CA in {}",
           context.settings.name_of("ssl.client.auth"), context.stores.trust_source);
     case SSL_R_EXCESSIVE_MESSAGE_SIZE:
       return fmt::format(

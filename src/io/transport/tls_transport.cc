@@ -160,7 +160,8 @@ class TlsTransport final : public Transport {
     }
     SSL_set_connect_state(ssl);
     if (context_->checks_host && !demand_host(SSL_get0_param(ssl), host_))
-      return fail(Errc::kInvalidArgument, fmt::format("no certificate can name the host {}", shown(host_)));
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("the host {} cannot appear in a certificate", shown(host_)));
     std::string name = host_.substr(0, host_.find_last_not_of('.') + 1);
     if (!name.empty() && !is_address(name))
       SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
@@ -215,8 +216,9 @@ class TlsTransport final : public Transport {
     if (!name) {
       return fail(
           Errc::kInvalidArgument,
-          fmt::format("no rule in {} matches the client's certificate {}; add one, or DEFAULT as the last",
-                      context_->settings.name_of("ssl.principal.mapping.rules"), shown(subject)));
+          fmt::format(
+              "no rule in {} matches the client's certificate {}; add one, or DEFAULT as the last rule",
+              context_->settings.name_of("ssl.principal.mapping.rules"), shown(subject)));
     }
     if (name->size() > security::kLongestUserName) {
       return fail(Errc::kTooLarge,
@@ -231,8 +233,8 @@ class TlsTransport final : public Transport {
     if (error.code == Errc::kInvalidArgument) return tl::unexpected(std::move(error));
     if (is_server() || has_heard_) return fail(Errc::kCancelled, std::move(error.message));
     return fail(Errc::kIo,
-                "the peer does not speak TLS, or takes no connections now: it has closed this one without an "
-                "answer to the handshake; check the port and security.protocol");
+                "the peer does not speak TLS, or is not accepting connections: it closed the connection "
+                "without responding to the handshake; check the port and security.protocol");
   }
 
   // Returns why a call of OpenSSL has failed.
@@ -276,7 +278,7 @@ class TlsTransport final : public Transport {
   void send_answers() {
     (void)pipe_.flush(false);
     if (pipe_.unsent() > kMostUnsent && !end_)
-      end_ = Error{Errc::kTooLarge, "the peer sends TLS messages, but does not read the answers"};
+      end_ = Error{Errc::kTooLarge, "the peer sends TLS messages, but does not read the responses"};
   }
 
   Status encrypt_batch(PieceCursor rest) {

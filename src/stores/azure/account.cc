@@ -14,7 +14,8 @@ Result<Account> find_account(const ClientOptions& options, const Credentials& cr
   const std::string name = options.account.empty() ? credentials.account : options.account;
   std::string endpoint = options.endpoint.empty() ? credentials.endpoint : options.endpoint;
   if (endpoint.empty() && name.empty())
-    return fail(Errc::kInvalidArgument, "no storage account is named: set tributary.archive.azure.account");
+    return fail(Errc::kInvalidArgument,
+                "no storage account is configured: set tributary.archive.azure.account");
   if (endpoint.empty()) endpoint = fmt::format("https://{}.blob.core.windows.net", name);
   if (endpoint.ends_with('/')) endpoint.pop_back();
   const size_t slash = std::min(endpoint.find('/', endpoint.find("://") + 3), endpoint.size());

@@ -14,7 +14,7 @@ using cloud::Remedy;
 using cloud::Verb;
 
 tl::unexpected<Error> no_blobs(const std::string& why) {
-  return fail(Errc::kIo, "the answer is not a list of blobs: " + why);
+  return fail(Errc::kIo, "the response is not a list of blobs: " + why);
 }
 
 // Names with characters that XML cannot hold are percent-encoded.
@@ -22,7 +22,7 @@ Result<std::string> name_in(pugi::xml_node entry) {
   const pugi::xml_node name = entry.child("Name");
   const std::string written = name.child_value();
   const auto decoded = name.attribute("Encoded").as_bool() ? http::decode_uri(written) : written;
-  if (!decoded || decoded->empty()) return no_blobs(fmt::format("'{}' is no name", written));
+  if (!decoded || decoded->empty()) return no_blobs(fmt::format("'{}' is not a valid name", written));
   return *decoded;
 }
 
@@ -36,10 +36,10 @@ constexpr KnownError kKnownErrors[] = {
     {"AuthenticationFailed", Remedy::kNewKeys,
      "check the account's name, the key or signature and its expiry, and this machine's clock"},
     {"AuthorizationFailure", Remedy::kNewKeys,
-     "check the key or signature, and that the account's firewall admits this machine"},
+     "check the key or signature, and that the account's firewall allows this machine"},
     {"BlobArchived", Remedy::kNone,
-     "the blob is in the archive tier; rehydrate it, and let no lifecycle rule move the archive to that "
-     "tier"},
+     "the blob is in the archive tier; rehydrate it, and make sure that no lifecycle rule moves the archive "
+     "to that tier"},
     {"BlobBeingRehydrated", Remedy::kNone, "wait until the blob has left the archive tier"},
     {"ContainerNotFound", Remedy::kNone, "create the container, or correct its name"},
     {"InvalidAuthenticationInfo", Remedy::kNewKeys,

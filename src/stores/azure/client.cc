@@ -56,7 +56,7 @@ Result<Account> BlobApi::account_for(const Credentials& credentials) {
   return fail(
       Errc::kInvalidArgument,
       fmt::format(
-          "the connection string now names {}{} instead of {}{}: restart the broker if that is intended",
+          "the connection string now specifies {}{} instead of {}{}: restart the broker if that is intended",
           account.origin, account.path, account_->origin, account_->path));
 }
 

@@ -73,8 +73,8 @@ Result<Credentials> find_secret(const std::string& file, const cloud::Surroundin
       return parse_secret_of(name, text);
   return fail(
       Errc::kInvalidArgument,
-      "found no keys: set AZURE_STORAGE_CONNECTION_STRING, AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN or "
-      "tributary.archive.azure.credentials.file, or set tributary.archive.azure.credentials to identity");
+      "found no credentials: set AZURE_STORAGE_CONNECTION_STRING, AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN "
+      "or tributary.archive.azure.credentials.file, or set tributary.archive.azure.credentials to identity");
 }
 
 }  // namespace

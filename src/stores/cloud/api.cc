@@ -45,9 +45,9 @@ http::Request plain_request(const Call& call) {
 }
 
 Failure no_such_object() { return {{Errc::kNotFound, "there is no such object"}, Remedy::kNone}; }
-Failure object_exists() { return {{Errc::kExists, "there is such an object"}, Remedy::kNone}; }
+Failure object_exists() { return {{Errc::kExists, "the object already exists"}, Remedy::kNone}; }
 Failure range_behind_end() {
-  return {{Errc::kOutOfRange, "the object ends before the range"}, Remedy::kNone};
+  return {{Errc::kOutOfRange, "the object ends before the requested range"}, Remedy::kNone};
 }
 
 Remedy remedy_for(long status) {
@@ -60,7 +60,7 @@ Remedy remedy_for(long status) {
 Failure refusal(long status, std::string_view code, std::string_view details, std::string_view advice,
                 Remedy remedy) {
   details = details.substr(0, std::min(details.find_first_of("\r\n"), kLongestDetails));
-  std::string message = fmt::format("the store answered {}", status);
+  std::string message = fmt::format("the store responded with {}", status);
   if (!code.empty()) message += fmt::format(" {}", code);
   if (!details.empty()) message += fmt::format(" ({})", details);
   if (!advice.empty()) message += fmt::format(": {}", advice);
@@ -69,7 +69,7 @@ Failure refusal(long status, std::string_view code, std::string_view details, st
 
 Status Api::check(const Call&, const http::Answer& answer) const {
   if (!answer.header("etag").empty()) return {};
-  return fail(Errc::kIo, "the answer has no ETag, so it does not come from an object store");
+  return fail(Errc::kIo, "the response has no ETag, so it does not come from an object store");
 }
 
 }  // namespace tributary::cloud

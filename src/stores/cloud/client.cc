@@ -45,7 +45,7 @@ Result<std::vector<uint8_t>> Client::get(const std::string& key, uint64_t positi
   if (!answer) return tl::unexpected(answer.error());
   if (position > 0 && !answer->header("content-range").starts_with(fmt::format("bytes {}-", position)))
     return tl::unexpected(
-        impl_->sender.named(call, {Errc::kInvalidArgument, "the store does not serve parts of objects"}));
+        impl_->sender.named(call, {Errc::kInvalidArgument, "the store does not support range requests"}));
   return std::move(answer->body);
 }
 

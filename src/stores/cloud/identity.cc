@@ -44,7 +44,7 @@ Result<Token> parse_token(const http::Answer& answer, Time now, std::string_view
   const nlohmann::json document = read_json(as_text(answer.body));
   if (!answer.is_success()) {
     const Errc code = http::is_passing_oauth_fault(answer) ? Errc::kIo : Errc::kInvalidArgument;
-    std::string message = fmt::format("it answered {}", answer.status);
+    std::string message = fmt::format("it responded with {}", answer.status);
     if (const std::string error = text_or_number(document, "error"); !error.empty()) message += " " + error;
     if (const std::string details = http::error_description(document); !details.empty())
       message += fmt::format(" ({})", details);
@@ -52,7 +52,7 @@ Result<Token> parse_token(const http::Answer& answer, Time now, std::string_view
   }
   Token token{text_or_number(document, "access_token"), expiry_of(document, now)};
   const bool fits_header = std::ranges::all_of(token.text, [](char c) { return c > ' ' && c <= '~'; });
-  if (token.text.empty() || !fits_header) return fail(Errc::kIo, "it answered without a token");
+  if (token.text.empty() || !fits_header) return fail(Errc::kIo, "it responded without a token");
   return token;
 }
 

@@ -111,7 +111,7 @@ Status Pager::check_idle_page(const Page& page) {
   const auto error = [&](std::string text) { return sender_.named(call_, {Errc::kIo, std::move(text)}); };
   if (page.token.empty())
     return tl::unexpected(
-        error("the store says that there are more objects, but sends neither them nor a token"));
+        error("the store reports more objects, but returns neither objects nor a continuation token"));
   if (!idle_tokens_.insert(page.token).second)
     return tl::unexpected(error("the store repeats a continuation token, so the listing would never end"));
   if (idle_tokens_.size() < kIdlePagesWorthTelling) return {};

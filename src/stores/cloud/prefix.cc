@@ -60,10 +60,9 @@ Result<Prefix::Place> Prefix::ask_store() {
   }
   TRIBUTARY_TRY(stored);
   return find(kMark, true,
-              {Errc::kInvalidArgument,
-               fmt::format("{} accepts objects but does not list them: allow these keys to list, or set the "
-                           "prefix to '{}'",
-                           client_.name(typed_), cleaned_prefix(typed_))});
+              {Errc::kInvalidArgument, fmt::format("{} accepts objects but does not list them: allow these "
+                                                   "credentials to list objects, or set the prefix to '{}'",
+                                                   client_.name(typed_), cleaned_prefix(typed_))});
 }
 
 // Returns the first spelling of the prefix under which the store lists objects that begin with `name`.

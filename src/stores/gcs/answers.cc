@@ -12,7 +12,7 @@ namespace {
 using cloud::Verb;
 
 tl::unexpected<Error> no_objects(const std::string& why) {
-  return fail(Errc::kIo, "the answer is not a list of objects: " + why);
+  return fail(Errc::kIo, "the response is not a list of objects: " + why);
 }
 
 // Returns null if there is no such member.
@@ -70,8 +70,8 @@ Status check_upload(ByteView json, ByteView content) {
   const std::string stored = text_or_number(read_json(as_text(json)), "crc32c");
   if (stored == cloud::crc32c_base64(content)) return {};
   return fail(Errc::kIo, stored.empty()
-                             ? "the answer has no checksum, so it does not come from Google Cloud Storage"
-                             : "the store has received other bytes than were sent");
+                             ? "the response has no checksum, so it does not come from Google Cloud Storage"
+                             : "the store received different bytes than were sent");
 }
 
 cloud::Failure explain_error(Verb verb, const http::Answer& answer) {

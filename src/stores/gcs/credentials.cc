@@ -13,8 +13,8 @@ Result<cloud::Token> token_of_service_account(std::string file, const cloud::Sur
   if (file.empty())
     return fail(
         Errc::kInvalidArgument,
-        "found no keys: set GOOGLE_APPLICATION_CREDENTIALS or tributary.archive.gcs.credentials.file, or set "
-        "tributary.archive.gcs.credentials to identity or hmac");
+        "found no credentials: set GOOGLE_APPLICATION_CREDENTIALS or tributary.archive.gcs.credentials.file, "
+        "or set tributary.archive.gcs.credentials to identity or hmac");
   TRIBUTARY_ASSIGN(const std::string text, surroundings.text_of(file));
   const auto account = parse_service_account(text);
   const auto claim = account.and_then(

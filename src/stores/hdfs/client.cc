@@ -24,7 +24,7 @@ Result<uint64_t> parse_length(ByteView answer) {
     const auto length = status->find("length");
     if (length != status->end() && length->is_number_unsigned()) return length->get<uint64_t>();
   }
-  return fail(Errc::kIo, "the answer does not come from a name node");
+  return fail(Errc::kIo, "the response does not come from a name node");
 }
 
 }  // namespace
@@ -54,7 +54,7 @@ Status Client::Impl::create(const std::string& path, ByteView content, http::Dea
   TRIBUTARY_ASSIGN(const http::Answer answer,
                    cluster.ask({"PUT", path, {{"op", "CREATE"}, {"overwrite", "true"}}}, deadline));
   const std::string address = answer.header("location");
-  if (address.empty()) return fail(Errc::kIo, "the name node has named no data node");
+  if (address.empty()) return fail(Errc::kIo, "the name node did not return a data node");
   // The address may have a token, and the content is not for everybody's eyes.
   const auto target = http::redirect_target(cluster.active_node(), address);
   if (!target) return fail(target.error().code, "the name node: " + target.error().message);
@@ -83,7 +83,7 @@ Status Client::Impl::write(const std::string& path, ByteView content, http::Dead
   TRIBUTARY_TRY(create(shared, content, deadline));
   TRIBUTARY_TRY(rename(shared, own, deadline));
   TRIBUTARY_ASSIGN(const auto written, length_of(own, deadline));
-  if (written != content.size()) return fail(Errc::kIo, "another client writes the same file");
+  if (written != content.size()) return fail(Errc::kIo, "another client is writing the same file");
   return rename(own, path, deadline);
 }
 

@@ -19,7 +19,7 @@ Result<std::string> read_token(const std::string& path) {
   if (!is_token)
     return fail(
         Errc::kInvalidArgument,
-        fmt::format("{} has no delegation token: it must be the urlString that GETDELEGATIONTOKEN gives",
+        fmt::format("{} has no delegation token: it must be the urlString that GETDELEGATIONTOKEN returns",
                     path));
   return token;
 }
@@ -70,7 +70,7 @@ Result<http::Request> Cluster::request_for(const Operation& operation) const {
 
 Result<http::Answer> Cluster::ask(const Operation& operation, http::Deadline deadline) {
   const size_t count = options_.name_nodes.size();
-  if (count == 0) return fail(Errc::kInvalidArgument, "no name node is named");
+  if (count == 0) return fail(Errc::kInvalidArgument, "no name node is configured");
   TRIBUTARY_ASSIGN(http::Request request, request_for(operation));
   std::string errors;
   for (size_t tried = 0, first = active_; tried < count; ++tried) {

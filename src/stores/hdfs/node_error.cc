@@ -19,7 +19,7 @@ constexpr KnownError kKnownErrors[] = {
     {"StandbyException", Errc::kIo},
     {"RetriableException", Errc::kIo},
     {"SafeModeException", Errc::kIo,
-     "it ends when enough data nodes have reported, or with 'hdfs dfsadmin -safemode leave'"},
+     "safe mode ends when enough data nodes have reported, or with 'hdfs dfsadmin -safemode leave'"},
     {"InvalidToken", Errc::kInvalidArgument, "put a new delegation token into its file"},
     {"Failed to obtain user group information", Errc::kInvalidArgument, kLogin},
     {"AccessControlException", Errc::kInvalidArgument, "let this user write there"},
@@ -29,7 +29,7 @@ constexpr KnownError kKnownErrors[] = {
     {"could only be written to", Errc::kIo, "are there data nodes with free space?"},
     {"Failed to find datanode", Errc::kIo, "are there data nodes with free space?"},
     {"\"user.name\"", Errc::kInvalidArgument, "correct the user's name"},
-    {"Invalid path name", Errc::kInvalidArgument, "HDFS takes no ':' in names"},
+    {"Invalid path name", Errc::kInvalidArgument, "HDFS does not allow ':' in names"},
     {"path component name limit", Errc::kInvalidArgument},
     {"LeaseExpiredException", Errc::kIo},
     {"FileNotFoundException", Errc::kNotFound},
@@ -59,7 +59,7 @@ std::optional<Error> find_error(const http::Answer& answer) {
   const std::string name = text_member(exception, "exception");
   const KnownError known =
       known_error(text_member(exception, "javaClassName") + name + message, answer.status);
-  std::string text = fmt::format("it answered {}", answer.status);
+  std::string text = fmt::format("it responded with {}", answer.status);
   if (!name.empty()) text += fmt::format(" {}", name);
   if (!message.empty()) text += fmt::format(" ({})", message);
   if (!known.advice.empty()) text += fmt::format(": {}", known.advice);

@@ -37,7 +37,7 @@ bool is_region_name(std::string_view text) {
 }
 
 Result<BucketAddress> bucket_address(const ClientOptions& options, const std::string& region) {
-  if (options.bucket.empty()) return fail(Errc::kInvalidArgument, "no bucket is named");
+  if (options.bucket.empty()) return fail(Errc::kInvalidArgument, "no bucket is configured");
   const auto endpoint = http::parse_origin(endpoint_of(options, region));
   if (!endpoint) return fail(endpoint.error().code, "the endpoint " + endpoint.error().message);
   BucketAddress address{endpoint->scheme, endpoint->host, "/"};

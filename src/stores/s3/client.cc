@@ -107,7 +107,8 @@ cloud::Failure S3Api::explain(const cloud::Call& call, const http::Request& requ
     region_ = right;
     failure.remedy = cloud::Remedy::kOtherForm;
   } else if (request.headers.contains(kCrcHeader) && error.may_refuse_checksum()) {
-    failure.error.message += "; if the store knows no CRC32C, set tributary.archive.s3.checksum to md5";
+    failure.error.message +=
+        "; if the store does not support CRC32C, set tributary.archive.s3.checksum to md5";
     if (options_.checksum != Checksum::kAuto) return failure;
     checksum_ = Checksum::kMd5;
     failure.remedy = cloud::Remedy::kOtherForm;

@@ -19,8 +19,8 @@ Result<Credentials> keys_in(const FoundProfile& profile) {
                                keys.access_key_id.empty() ? "aws_access_key_id" : "aws_secret_access_key"));
   for (const char* other : {"credential_process", "credential_source", "sso_session", "sso_start_url"})
     if (!profile.get(other).empty()) reasons.push_back(fmt::format("{} is not supported", other));
-  return fail(Errc::kInvalidArgument,
-              fmt::format("found no keys: AWS_ACCESS_KEY_ID is not set; {}", fmt::join(reasons, "; ")));
+  return fail(Errc::kInvalidArgument, fmt::format("found no credentials: AWS_ACCESS_KEY_ID is not set; {}",
+                                                  fmt::join(reasons, "; ")));
 }
 
 // A profile that has keys of its own uses them as they are, even if it names a role.

@@ -10,7 +10,7 @@ namespace tributary::s3 {
 namespace {
 
 tl::unexpected<Error> no_listing(const std::string& why) {
-  return fail(Errc::kIo, "the answer is not a list of objects: " + why);
+  return fail(Errc::kIo, "the response is not a list of objects: " + why);
 }
 
 class ListingReader {
@@ -39,7 +39,7 @@ class ListingReader {
   Result<std::string> text(pugi::xml_node node, const char* name) const {
     const std::string written = node.child_value(name);
     const auto decoded = is_encoded_ ? http::decode_uri(written) : written;
-    if (!decoded || decoded->empty()) return no_listing(fmt::format("'{}' is no {}", written, name));
+    if (!decoded || decoded->empty()) return no_listing(fmt::format("'{}' is not a valid {}", written, name));
     return *decoded;
   }
 

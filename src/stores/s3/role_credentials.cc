@@ -20,7 +20,7 @@ Result<std::string> text_of_answer(const http::Request& request, const Result<ht
   if (answer->is_success()) return std::string(as_text(answer->body));
   return fail(
       cloud::code_of_refusal(*answer),
-      fmt::format("{} answered {}: does this machine or container have a role?", url, answer->status));
+      fmt::format("{} responded with {}: does this machine or container have a role?", url, answer->status));
 }
 
 Result<std::string> ask_service(const http::Request& request) {
@@ -78,10 +78,9 @@ Result<std::string> ask_for_keys(const RoleServices& services, const cloud::Surr
   if (!path.empty()) return ask_container(services.container + path, surroundings);
   if (!url.empty()) return ask_container(url, surroundings);
   if (to_lower(surroundings.variable("AWS_EC2_METADATA_DISABLED")) == "true")
-    return fail(
-        Errc::kInvalidArgument,
-        "found no role: AWS_EC2_METADATA_DISABLED forbids asking the machine, and the environment names "
-        "no role of a container or service account");
+    return fail(Errc::kInvalidArgument,
+                "found no role: AWS_EC2_METADATA_DISABLED forbids querying the instance metadata service, "
+                "and the environment specifies no role for a container or service account");
   TRIBUTARY_ASSIGN(const http::Origin machine, http::parse_origin(machine_service(services, surroundings)));
   const std::string needs_token =
       aws_setting(surroundings, "AWS_EC2_METADATA_V1_DISABLED", "ec2_metadata_v1_disabled");
@@ -93,7 +92,7 @@ Result<Credentials> parse_role_keys(const std::string& text) {
   const auto field = [&](const char* name) { return text_or_number(document, name); };
   Credentials keys{field("AccessKeyId"), field("SecretAccessKey"), field("Token"), std::nullopt};
   if (keys.access_key_id.empty() || keys.secret_access_key.empty())
-    return fail(Errc::kIo, "the service for roles answered without keys");
+    return fail(Errc::kIo, "the role credentials service responded without credentials");
   if (const std::string expiration = field("Expiration"); !expiration.empty()) {
     TRIBUTARY_ASSIGN(const TimestampMs time, parse_timestamp(expiration, 0));
     keys.expires_at = cloud::Time(std::chrono::milliseconds(time));

@@ -20,17 +20,16 @@ struct KnownError {
 };
 constexpr KnownError kKnownErrors[] = {
     {"AccessDenied", Remedy::kNewKeys},
-    {"AuthorizationHeaderMalformed", Remedy::kNewKeys, "check the region and the access key id"},
+    {"AuthorizationHeaderMalformed", Remedy::kNewKeys, "check the region and the access key ID"},
     {"BadDigest", Remedy::kWait},
     {"ConditionalRequestConflict", Remedy::kWait},
     {"ExpiredToken", Remedy::kNewKeys, "renew the session token"},
     {"IncompleteBody", Remedy::kWait},
-    {"InvalidAccessKeyId", Remedy::kNewKeys, "check the access key id"},
+    {"InvalidAccessKeyId", Remedy::kNewKeys, "check the access key ID"},
     {"InvalidObjectState", Remedy::kNone,
      "the object is in an archive storage class such as Glacier; restore it there (aws s3api "
-     "restore-object), and "
-     "let no lifecycle rule move the archive to such a class"},
-    {"InvalidSecurity", Remedy::kNewKeys, "check the keys"},
+     "restore-object), and make sure that no lifecycle rule moves the archive to such a class"},
+    {"InvalidSecurity", Remedy::kNewKeys, "check the credentials"},
     {"InvalidToken", Remedy::kNewKeys, "check the session token"},
     {"InvalidTokenId", Remedy::kNewKeys, "check the session token"},
     {"NoSuchBucket", Remedy::kNone, "create the bucket, or correct its name"},
@@ -102,9 +101,9 @@ std::string StoreError::advice(const RefusedRequest& request) const {
   if (!endpoint_.empty())
     return fmt::format("the bucket is at {}: set region and endpoint accordingly", endpoint_);
   if (code_.starts_with("KMS.") || message_.find("kms:") != std::string::npos)
-    return "check that the KMS key is enabled, and allow these keys kms:GenerateDataKey and kms:Decrypt on "
-           "it";
-  if (code_ == "AccessDenied") return fmt::format("allow these keys {}", permission_for(request));
+    return "check that the KMS key is enabled, and allow these credentials kms:GenerateDataKey and "
+           "kms:Decrypt on it";
+  if (code_ == "AccessDenied") return fmt::format("allow these credentials {}", permission_for(request));
   if (status_ == 501 && request.verb == Verb::kPutNew)
     return "hourly files need a store that supports conditional writes (If-None-Match)";
   const KnownError known = known_error(code_, status_);

@@ -29,15 +29,15 @@ Result<Credentials> parse_keys(const http::Answer& answer, const std::string& ac
     const bool passes =
         code == "IDPCommunicationError" || code == "InvalidIdentityToken" || is_passing_code(code);
     return fail(passes ? Errc::kIo : cloud::code_of_refusal(answer),
-                fmt::format("it answered {} {} ({}): may this identity take the role {}?", answer.status,
-                            code, error.child_value("Message"), role.arn));
+                fmt::format("it responded with {} {} ({}): is this identity allowed to assume the role {}?",
+                            answer.status, code, error.child_value("Message"), role.arn));
   }
   const pugi::xml_node keys =
       document.child((action + "Response").c_str()).child((action + "Result").c_str()).child("Credentials");
   Credentials found{keys.child_value("AccessKeyId"), keys.child_value("SecretAccessKey"),
                     keys.child_value("SessionToken"), std::nullopt};
   if (found.access_key_id.empty() || found.secret_access_key.empty())
-    return fail(Errc::kIo, "it answered without keys");
+    return fail(Errc::kIo, "it responded without credentials");
   TRIBUTARY_ASSIGN(const TimestampMs expiration, parse_timestamp(keys.child_value("Expiration"), 0));
   found.expires_at = cloud::Time(std::chrono::milliseconds(expiration));
   return found;
@@ -65,7 +65,8 @@ Result<Credentials> assume(const cloud::Surroundings& surroundings, const std::s
     return parse_keys(answer, action, role);
   });
   if (found) return found;
-  return fail(found.error().code, fmt::format("no keys from {}: {}", request.origin, found.error().message));
+  return fail(found.error().code,
+              fmt::format("no credentials from {}: {}", request.origin, found.error().message));
 }
 
 }  // namespace

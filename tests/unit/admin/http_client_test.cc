@@ -100,7 +100,7 @@ TEST(HttpClient, SilentServer_IsLeftWhenPatienceEnds) {
                                        std::chrono::milliseconds(200));
   left.set_value();
   ASSERT_FALSE(answer);
-  EXPECT_EQ(answer.error().message, "no answer in time");
+  EXPECT_EQ(answer.error().message, "timed out waiting for a response");
 }
 
 }  // namespace

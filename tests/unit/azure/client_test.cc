@@ -93,9 +93,10 @@ TEST(Client, Refusals_NameTheWayOut) {
     FakeServer store({answer});
     return Client(options_for(store)).get("k").error().message;
   };
-  EXPECT_EQ(error_after(refusal("404 Not Found", "ContainerNotFound")),
-            "cannot read az://box/k: the store answered 404 ContainerNotFound (m): create the container, or "
-            "correct its name");
+  EXPECT_EQ(
+      error_after(refusal("404 Not Found", "ContainerNotFound")),
+      "cannot read az://box/k: the store responded with 404 ContainerNotFound (m): create the container, or "
+      "correct its name");
   EXPECT_THAT(error_after(refusal("403 Forbidden", "AuthorizationPermissionMismatch")),
               HasSubstr("read (r)"));
   EXPECT_THAT(error_after(refusal("409 Conflict", "BlobArchived")), HasSubstr("rehydrate"));

@@ -153,7 +153,7 @@ TEST_F(ChannelTest, OtherMechanisms_AreNamed) {
   open(true);
   serve(versions());
   serve(wire::SaslHandshakeResponse{ErrorCode::kUnsupportedSaslMechanism, {"GSSAPI"}});
-  EXPECT_THAT(failure().message, HasSubstr("does not offer PLAIN, but \"GSSAPI\""));
+  EXPECT_THAT(failure().message, HasSubstr("does not offer PLAIN; it offers \"GSSAPI\""));
 }
 
 TEST_F(ChannelTest, TlsAlert_IsRecognized) {

@@ -52,7 +52,7 @@ TEST(Token, Lifetime_IsReadInEveryForm) {
 TEST(Token, OtherAnswers_AreErrors) {
   EXPECT_EQ(
       token_in(400, R"({"error": "invalid_grant", "error_description": "no\r\nTrace"})").error().message,
-      "it answered 400 invalid_grant (no): advice");
+      "it responded with 400 invalid_grant (no): advice");
   EXPECT_EQ(token_in(400, R"({"error": "temporarily_unavailable"})").error().code, Errc::kIo);
   EXPECT_EQ(token_in(400, R"({"error_description": "internal_failure"})").error().code, Errc::kIo);
   EXPECT_EQ(token_in(503, "").error().code, Errc::kIo);

@@ -32,7 +32,7 @@ TEST(Client, PutNew_HasItsConditionAndARenewedToken) {
   EXPECT_EQ(store.requests().at(1).line(),
             "POST /upload/storage/v1/b/b/o?ifGenerationMatch=0&name=a%2Fk&uploadType=media HTTP/1.1");
   EXPECT_EQ(store.requests().at(1).header("authorization"), "Bearer 2");
-  EXPECT_THAT(client.put("k", as_bytes("other")).error().message, HasSubstr("other bytes"));
+  EXPECT_THAT(client.put("k", as_bytes("other")).error().message, HasSubstr("different bytes"));
 }
 
 TEST(Client, OnlyAMissingObject_IsNotFound) {
@@ -43,9 +43,9 @@ TEST(Client, OnlyAMissingObject_IsNotFound) {
   EXPECT_EQ(error_after("404 Not Found", "No such object: b/k").code, Errc::kNotFound);
   for (const char* body : {"The specified bucket does not exist.", "<html>", ""})
     EXPECT_EQ(error_after("404 Not Found", body).code, Errc::kInvalidArgument) << body;
-  EXPECT_EQ(
-      error_after("403 Forbidden", R"({"error": {"message": "m"}})").message,
-      "cannot read gs://b/k: the store answered 403 (m): allow the service account storage.objects.get");
+  EXPECT_EQ(error_after("403 Forbidden", R"({"error": {"message": "m"}})").message,
+            "cannot read gs://b/k: the store responded with 403 (m): allow the service account "
+            "storage.objects.get");
 }
 
 // A part of an answer must not look like the end of a listing.

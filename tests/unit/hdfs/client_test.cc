@@ -78,7 +78,7 @@ TEST(Client, WrongNames_AreRefused) {
   for (const std::string path : {"", "f", "/d/"})
     EXPECT_EQ(put(hdfs.options(), path), "'" + path + "' is not the absolute path of a file");
   ClientOptions options;
-  EXPECT_EQ(put(options, "/f"), "cannot write /f to HDFS: no name node is named");
+  EXPECT_EQ(put(options, "/f"), "cannot write /f to HDFS: no name node is configured");
   options.name_nodes = {"hdfs://nn:8020"};
   EXPECT_EQ(
       put(options, "/f"),
@@ -114,7 +114,7 @@ TEST_F(Token, WrongFile_IsExplained) {
     write(text);
     EXPECT_EQ(put(options, "/f"), "cannot write /f to HDFS: " + path_ +
                                       " has no delegation token: it must be the urlString that "
-                                      "GETDELEGATIONTOKEN gives");
+                                      "GETDELEGATIONTOKEN returns");
   }
 }
 

@@ -22,19 +22,23 @@ std::string error_of(long status, std::string_view name, std::string_view messag
 
 TEST(NodeError, Advice_FitsTheCause) {
   EXPECT_EQ(error_of(403, "SafeModeException", "Cannot rename /f."),
-            "later, it answered 403 SafeModeException (Cannot rename /f.): it ends when enough data nodes "
+            "later, it responded with 403 SafeModeException (Cannot rename /f.): safe mode ends when enough "
+            "data nodes "
             "have reported, or with 'hdfs dfsadmin -safemode leave'");
   for (const char* name :
        {"DSQuotaExceededException", "NSQuotaExceededException", "QuotaByStorageTypeExceededException"})
-    EXPECT_EQ(error_of(403, name, "m"),
-              fmt::format("never, it answered 403 {} (m): raise the folder's quota, or delete files", name));
-  EXPECT_EQ(
-      error_of(400, "IllegalArgumentException", R"(Invalid value for webhdfs parameter \"user.name\")"),
-      "never, it answered 400 IllegalArgumentException (Invalid value for webhdfs parameter \"user.name\"): "
-      "correct the user's name");
+    EXPECT_EQ(
+        error_of(403, name, "m"),
+        fmt::format("never, it responded with 403 {} (m): raise the folder's quota, or delete files", name));
+  EXPECT_EQ(error_of(400, "IllegalArgumentException", R"(Invalid value for webhdfs parameter \"user.name\")"),
+            "never, it responded with 400 IllegalArgumentException (Invalid value for webhdfs parameter "
+            "\"user.name\"): "
+            "correct the user's name");
   EXPECT_EQ(error_of(403, "RemoteException", "Invalid path name /a:b"),
-            "never, it answered 403 RemoteException (Invalid path name /a:b): HDFS takes no ':' in names");
-  EXPECT_EQ(error_of(400, "InvalidPathException", "m"), "never, it answered 400 InvalidPathException (m)");
+            "never, it responded with 403 RemoteException (Invalid path name /a:b): HDFS does not allow ':' "
+            "in names");
+  EXPECT_EQ(error_of(400, "InvalidPathException", "m"),
+            "never, it responded with 400 InvalidPathException (m)");
 }
 
 // A name node that checks a token names the true cause only in the message.
@@ -49,12 +53,13 @@ TEST(NodeError, WrappedExceptions_Count) {
 TEST(NodeError, AnswersWithoutException_AreToldByTheirStatus) {
   EXPECT_EQ(error_of(201, ""), "");
   EXPECT_EQ(error_of(307, ""), "");
-  EXPECT_EQ(error_of(503, "<html>"), "later, it answered 503");
+  EXPECT_EQ(error_of(503, "<html>"), "later, it responded with 503");
   EXPECT_EQ(error_of(401, "<html>"),
-            "never, it answered 401: this cluster needs a valid delegation token or Kerberos ticket");
+            "never, it responded with 401: this cluster needs a valid delegation token or Kerberos ticket");
   for (const char* body :
        {"", "[1]", "{}", "{\"RemoteException\":7}", "{\"RemoteException\":{\"message\":{}}}", "\xFF{"})
-    EXPECT_EQ(error_of(404, body), "never, it answered 404: is this the web address of a name node?") << body;
+    EXPECT_EQ(error_of(404, body), "never, it responded with 404: is this the web address of a name node?")
+        << body;
 }
 
 }  // namespace

@@ -75,7 +75,7 @@ TEST(Retry, EndsWithPatience_AndNamesAllNameNodes) {
   ASSERT_FALSE(done);
   EXPECT_EQ(done.error().code, Errc::kIo);
   EXPECT_TRUE(done.error().message.starts_with("cannot write /d/f to HDFS: name node " + other.url() +
-                                               ": it answered 403 StandbyException (m); name node " +
+                                               ": it responded with 403 StandbyException (m); name node " +
                                                options.name_nodes[1] +
                                                ": Failed to connect to 127.0.0.1 port"))
       << done.error().message;
@@ -87,9 +87,10 @@ TEST(Retry, Refusal_IsFinal) {
   const Status done = write(hdfs.options());
   ASSERT_FALSE(done);
   EXPECT_EQ(done.error().code, Errc::kInvalidArgument);
-  EXPECT_EQ(done.error().message, "cannot write /d/f to HDFS: data node " + hdfs.url() +
-                                      ": it answered 403 AccessControlException (denied: user=etl): let this "
-                                      "user write there");
+  EXPECT_EQ(done.error().message,
+            "cannot write /d/f to HDFS: data node " + hdfs.url() +
+                ": it responded with 403 AccessControlException (denied: user=etl): let this "
+                "user write there");
   EXPECT_EQ(hdfs.requests().size(), 3u);
 }
 
@@ -111,7 +112,7 @@ TEST(Retry, OtherServers_AreNoticed) {
     options.call_timeout = milliseconds(500);
     const Status done = write(options);
     ASSERT_FALSE(done);
-    EXPECT_EQ(done.error().message, "cannot write /d/f to HDFS: the answer does not come from a name node");
+    EXPECT_EQ(done.error().message, "cannot write /d/f to HDFS: the response does not come from a name node");
   }
 }
 

@@ -141,7 +141,7 @@ std::pair<bool, std::string> activity_remarks(std::optional<std::string_view> en
 
 TEST(ClusterActivity, BrokerThatDoesNotKnowTheQuestion_IsANote_AndAMalformedAnswerAFailure) {
   EXPECT_THAT(activity_remarks(std::nullopt),
-              testing::Pair(false, testing::HasSubstr("lack these brokers: 1")));
+              testing::Pair(false, testing::HasSubstr("omit these brokers: 1")));
   EXPECT_THAT(activity_remarks("{"),
               testing::Pair(true, testing::HasSubstr("broker 1 are missing: its report is malformed")));
 }

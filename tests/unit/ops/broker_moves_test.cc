@@ -32,7 +32,7 @@ TEST(BrokerDecommission, WithoutPlaceForItsReplicas_ChangesNothing) {
   const auto left = broker_decommission(session, options);
   ASSERT_FALSE(left);
   EXPECT_TRUE(left.error().message.starts_with(
-      "t-0 cannot do without broker 1: 1 replicas need 1 brokers, but only 0 can take them"));
+      "t-0 cannot be moved off broker 1: 1 replicas need 1 brokers, but only 0 can take them"));
   EXPECT_EQ(left.error().code, Errc::kUnsupported);
 }
 

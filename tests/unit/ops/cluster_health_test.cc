@@ -185,7 +185,7 @@ TEST_F(ClusterHealth, TwoLostZones_MeanThatWritesFail) {
   EXPECT_EQ(json["spare_racks"], 0);
   EXPECT_EQ(json["partitions"][0]["state"], "UNDER-MIN-ISR");
   EXPECT_EQ(remarks_,
-            "cluster: the brokers 2,3 do not answer, partitions that refuse writes with acks=all: 1\n");
+            "cluster: the brokers 2,3 do not respond, partitions that reject writes with acks=all: 1\n");
 }
 
 // Brokers that serve neither DescribeCluster nor sizes of disks.

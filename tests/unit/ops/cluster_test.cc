@@ -76,7 +76,7 @@ TEST(Cluster, ApiThatIsNotServed_IsNamed) {
   const auto answer = create(cluster);
   ASSERT_FALSE(answer);
   EXPECT_EQ(answer.error().code, Errc::kUnsupported);
-  EXPECT_TRUE(answer.error().message.ends_with("does not serve CreateTopics")) << answer.error().message;
+  EXPECT_TRUE(answer.error().message.ends_with("does not support CreateTopics")) << answer.error().message;
 }
 
 TEST(Cluster, VersionsThatDoNotMeet_AreAnError) {

@@ -135,7 +135,7 @@ TEST_F(DryRun, CountsTheRecordsOfATopic) {
             R"([{"name":"t","error":null,"message":null}])");
   EXPECT_EQ(remarks(),
             "topic t would be deleted, with 2 partitions and about 60 records\n"
-            "group idle has not read 45 of these records in topic t, and would never get them\n");
+            "group idle has not read 45 of these records in topic t, and would never receive them\n");
   EXPECT_FALSE(session_.report.failed());
 }
 
@@ -213,8 +213,8 @@ TEST_F(DryRun, GeneratesNoPassword) {
   EXPECT_TRUE(text_of(user_create(session_, options)).starts_with("user anna exists"));
   EXPECT_EQ(remarks(),
             "user bob would be created\n"
-            "it is unknown whether nodes log in as anna: no word of that came from broker 1\n"
-            "user anna could no longer log in with the old password\n");
+            "cannot determine whether nodes authenticate as anna: no information from broker 1\n"
+            "user anna would no longer be able to authenticate with the old password\n");
 }
 
 TEST_F(DryRun, NeedsEitherAPasswordOrAGeneratedOne) {
@@ -231,7 +231,7 @@ TEST_F(DryRun, NeedsEitherAPasswordOrAGeneratedOne) {
 TEST_F(DryRun, DeletesOnlyAUserThatExists) {
   EXPECT_EQ(text_of(user_delete(session_, {{"anna", "bob"}, true})),
             R"([{"name":"anna","error":null},{"name":"bob","error":"there is no such user"}])");
-  EXPECT_TRUE(has_remark("user anna could no longer log in")) << remarks();
+  EXPECT_TRUE(has_remark("user anna would no longer be able to authenticate")) << remarks();
 }
 
 using FailingVerb = DryRun;
@@ -255,9 +255,9 @@ TEST_F(FailingVerb, NeedsAPrincipalForRules) {
   AclOptions options;
   options.topics = {"t"};
   options.producer = true;
-  EXPECT_EQ(text_of(acl_add(session_, options)), "name a principal, such as User:anna");
-  EXPECT_EQ(text_of(acl_check(session_, options)), "name one principal, such as User:anna");
-  EXPECT_EQ(text_of(acl_show(session_, options)), "name one principal, such as User:anna");
+  EXPECT_EQ(text_of(acl_add(session_, options)), "specify a principal, such as User:anna");
+  EXPECT_EQ(text_of(acl_check(session_, options)), "specify exactly one principal, such as User:anna");
+  EXPECT_EQ(text_of(acl_show(session_, options)), "specify exactly one principal, such as User:anna");
 }
 
 }  // namespace

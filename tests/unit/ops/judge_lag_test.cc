@@ -26,9 +26,10 @@ LagFacts standing_for(int64_t ms) {
 
 TEST(JudgeLag, Trend_TellsSlowFromCatchingUp) {
   EXPECT_EQ(judge_lag(lag_going(100, 900)).text,
-            "It is slower than its input: its lag has grown from 100 to 900 records in 2min.");
+            "The group consumes more slowly than records arrive: its lag has grown from 100 to 900 records "
+            "in 2min.");
   EXPECT_EQ(judge_lag(lag_going(900, 600)).text,
-            "It is catching up, and needs about 4min more at this pace.");
+            "The group is catching up, and needs about 4min more at this rate.");
   EXPECT_EQ(judge_lag(lag_going(1000, 1010)).kind, kSteady);
 }
 
@@ -46,7 +47,7 @@ TEST(JudgeLag, Standstill_NamesItsPlaceAndCause) {
   EXPECT_NE(judge_lag(standing_for(59'000)).kind, kStuck);
   LagFacts facts = standing_for(60'000);
   EXPECT_EQ(judge_lag(facts).text,
-            "It is stuck at offset 41 of orders-2, since 2023-11-14 22:12:20 UTC or earlier.");
+            "The group is stuck at offset 41 of orders-2, since 2023-11-14 22:12:20 UTC or earlier.");
   EXPECT_EQ(to_json(judge_lag(facts))["place"]["offset"], 41);
   facts.progress->standstill->committed = -1;
   EXPECT_EQ(judge_lag(facts).kind, kNoCommits);
@@ -60,7 +61,7 @@ TEST(JudgeLag, Transaction_HoldsAGroupOnlyIfItLasts) {
   EXPECT_FALSE(may_be_held(standing_for(9000)));
   LagFacts facts = standing_for(10'000);
   facts.transaction = {7, std::nullopt};
-  EXPECT_THAT(judge_lag(facts).text, HasSubstr("for the open transaction of producer 7"));
+  EXPECT_THAT(judge_lag(facts).text, HasSubstr("by the open transaction of producer 7"));
   facts.transaction->id = "billing";
   EXPECT_EQ(judge_lag(facts).transactional_id, "billing");
 }

@@ -99,9 +99,9 @@ class Replay : public testing::Test {
       if (at != std::string::npos) said.erase(at, line.size());
     };
     take_out("each record goes to the only partition of again\n");
-    if (!from.empty()) take_out("the span is from 2026-12-20T10:00:00.000Z (UTC) to the end\n");
+    if (!from.empty()) take_out("the time range is from 2026-12-20T10:00:00.000Z (UTC) to the end\n");
     if (!from.empty() && filter.empty())
-      take_out("of these offsets, only the records whose own timestamp is in the span are copied\n");
+      take_out("in these offset ranges, only records with a timestamp in the time range are copied\n");
     return said;
   }
 
@@ -138,7 +138,7 @@ TEST_F(Replay, ArchiveThatCannotBeSearched_IsNamed) {
   found_ = 60;
   archive_error_ = wire::ErrorCode::kTopicAuthorizationFailed;
   EXPECT_THAT(remarks("2026-12-20T10:00:00Z"),
-              testing::StartsWith("records that only the archive has are left out"));
+              testing::StartsWith("records that only the archive has are skipped"));
   EXPECT_EQ(parts_, "0 from 60 to 100: 0");
 }
 
@@ -166,7 +166,7 @@ TEST_F(Replay, Filter_CountsCommittedRecordsOfTheSpan) {
   put(54, {R"({"a": 1})"}, ProducerId{7});
   put(98, {R"({"a": 1})", R"({"a": 1})", R"({"a": 1})"});
   EXPECT_EQ(remarks("2026-12-20T10:00:00Z", R"(json("/a") == 1)"),
-            "records that would be left out because the filter cannot read their values: 1, such as "
+            "records that would be skipped because the filter cannot read their values: 1, such as "
             "partition 0, offset 53: the value is not valid JSON\n");
   EXPECT_EQ(parts_, "0 from 51 to 100: 3");
 }

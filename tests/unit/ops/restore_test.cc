@@ -90,7 +90,7 @@ TEST_F(RestoreDryRun, AllTopics_TellWhatWasDeleted) {
   EXPECT_EQ(topic["deleted"], "2023-11-14T22:46:40.000Z");
   EXPECT_NE(remarks_.find("t: this topic had been deleted"), std::string::npos) << remarks_;
   EXPECT_NE(remarks_.find(
-                "an older topic of this name, with records until 2023-11-14T22:13:20.000Z; --topic-id old"),
+                "an older topic with this name, with records until 2023-11-14T22:13:20.000Z; --topic-id old"),
             std::string::npos)
       << remarks_;
 }
@@ -103,8 +103,8 @@ TEST_F(RestoreDryRun, WholeCluster_TellsWhatBecomesOfItsSettings) {
   for (const char* remark :
        {"all brokers would get log.retention.ms=-1",
         "min.insync.replicas=2 is not restored, because this cluster has its own value",
-        "users and quotas are not restored, because a single broker keeps none",
-        "open to everybody; the 1 rules of the lost cluster would be saved in rules.json"})
+        "users and quotas are not restored, because a single broker does not store them",
+        "open to everybody; the 1 ACLs of the lost cluster would be saved in rules.json"})
     EXPECT_NE(remarks_.find(remark), std::string::npos) << remarks_;
 }
 
@@ -120,7 +120,7 @@ TEST_F(RestoreDryRun, ClusterWithTopics_KeepsItsDefaults) {
   RestoreOptions options;
   options.all = true;
   run(options);
-  EXPECT_NE(remarks_.find("log.retention.ms=-1 is not restored, because this cluster has topics already"),
+  EXPECT_NE(remarks_.find("log.retention.ms=-1 is not restored, because this cluster has existing topics"),
             std::string::npos)
       << remarks_;
 }
@@ -140,7 +140,7 @@ TEST_F(RestoreDryRun, TopicWithoutSettings_KeepsItsOldRecords) {
   options.all = true;
   run(options);
   EXPECT_EQ(unlimited_, 2);
-  EXPECT_NE(remarks_.find("t: the archive has no settings of this topic"), std::string::npos) << remarks_;
+  EXPECT_NE(remarks_.find("t: the archive has no settings for this topic"), std::string::npos) << remarks_;
 }
 
 TEST_F(RestoreDryRun, DamagedSettings_AreNamed) {
@@ -165,7 +165,7 @@ TEST_F(RestoreDryRun, WholeCluster_TellsThatNoOffsetsWereArchived) {
   RestoreOptions options;
   options.all = true;
   run(options);
-  EXPECT_NE(remarks_.find("the archive has no offsets of consumer groups"), std::string::npos) << remarks_;
+  EXPECT_NE(remarks_.find("the archive has no consumer group offsets"), std::string::npos) << remarks_;
 }
 
 }  // namespace

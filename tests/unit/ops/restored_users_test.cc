@@ -98,21 +98,21 @@ TEST_F(RestoredUsers, WhatThisClusterLacks_IsAdded) {
 TEST_F(RestoredUsers, DryRun_ChangesNothing) {
   options_.dry_run = true;
   ASSERT_TRUE(run()) << remarks_;
-  EXPECT_THAT(remarks_, HasSubstr("would restore 2 credentials of users and 1 quotas"));
+  EXPECT_THAT(remarks_, HasSubstr("would restore 2 user credentials and 1 quotas"));
   EXPECT_TRUE(changes().empty());
   EXPECT_TRUE(files_.empty());
 }
 
 TEST_F(RestoredUsers, DamagedQuota_IsReported) {
   EXPECT_FALSE(run(read_json<Json>(R"([{"type": "quota", "entity": 7}])")));
-  EXPECT_THAT(remarks_, HasSubstr("this archived quota is damaged"));
+  EXPECT_THAT(remarks_, HasSubstr("this archived quota is corrupt"));
 }
 
 TEST_F(RestoredUsers, FileWithOtherRules_Stays) {
   ASSERT_TRUE(run()) << remarks_;
   EXPECT_TRUE(run()) << remarks_;
   EXPECT_FALSE(run(read_json<Json>(R"([{"type": "acl", "principal": "User:bert"}])")));
-  EXPECT_THAT(remarks_, HasSubstr("cannot save the access rules: File exists"));
+  EXPECT_THAT(remarks_, HasSubstr("cannot save the ACLs: File exists"));
   EXPECT_THAT(files_["acls.json"], HasSubstr("User:anna"));
 }
 

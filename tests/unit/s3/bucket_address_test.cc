@@ -28,7 +28,7 @@ TEST(BucketAddress, Bucket_StandsInTheHostNameOrThePath) {
 TEST(BucketAddress, WrongEndpoint_IsExplained) {
   for (const std::string endpoint : {"store:9000", "ftp://store", "http://", "https://store/path"})
     EXPECT_EQ(url_of(endpoint), "the endpoint '" + endpoint + "' is not of the form http(s)://host[:port]");
-  EXPECT_EQ(url_of("http://store", ""), "no bucket is named");
+  EXPECT_EQ(url_of("http://store", ""), "no bucket is configured");
 }
 
 // Naming a client sends nothing.

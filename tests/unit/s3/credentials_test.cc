@@ -38,10 +38,10 @@ TEST(EnvironmentCredentials, File_IsReadAsPeopleSaveIt) {
   EXPECT_EQ(in_environment({{"HOME", "/h"}}, files), "AK S/K+= ");
   EXPECT_EQ(in_environment({{"HOME", "/h"}, {"AWS_PROFILE", "other"}}, files), "AK2 SK2 T==");
   EXPECT_EQ(in_environment({{"HOME", "/h"}, {"AWS_PROFILE", "half"}}, files),
-            "found no keys: AWS_ACCESS_KEY_ID is not set; /h/.aws/credentials: profile [half] has no "
+            "found no credentials: AWS_ACCESS_KEY_ID is not set; /h/.aws/credentials: profile [half] has no "
             "aws_secret_access_key; cannot read /h/.aws/config");
   EXPECT_EQ(in_environment({{"AWS_SHARED_CREDENTIALS_FILE", "/f"}}, files),
-            "found no keys: AWS_ACCESS_KEY_ID is not set; cannot read /f; cannot read /.aws/config");
+            "found no credentials: AWS_ACCESS_KEY_ID is not set; cannot read /f; cannot read /.aws/config");
 }
 
 constexpr std::string_view kRoleKeys =
@@ -133,9 +133,11 @@ TEST(RoleCredentials, ServiceAccountWithoutTheRole_IsTold) {
   const auto keys = role_credentials({"", ""}, service_account(service))();
   ASSERT_FALSE(keys);
   EXPECT_EQ(keys.error().code, Errc::kInvalidArgument);
-  EXPECT_EQ(text_of(keys), "no keys from " + service.url() +
-                               ": it answered 403 AccessDenied (Not authorized): may this identity take the "
-                               "role arn:aws:iam::1:role/archiver?");
+  EXPECT_EQ(
+      text_of(keys),
+      "no credentials from " + service.url() +
+          ": it responded with 403 AccessDenied (Not authorized): is this identity allowed to assume the "
+          "role arn:aws:iam::1:role/archiver?");
 }
 
 TEST(RoleCredentials, PassingFaultsOfTheTokenService_AreKnownByTheirCodes) {
@@ -162,7 +164,7 @@ TEST(RoleCredentials, Errors_NameTheService) {
   EXPECT_EQ(missing.error().message, service.url() +
                                          "/latest/meta-data/iam/security-credentials/ answered 404: does "
                                          "this machine or container have a role?");
-  EXPECT_EQ(text_of(source()), "the service for roles answered without keys");
+  EXPECT_EQ(text_of(source()), "the role credentials service responded without credentials");
 }
 
 TEST(RoleCredentials, MetadataService_CanBeNamedAndForbidden) {

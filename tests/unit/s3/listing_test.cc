@@ -36,17 +36,17 @@ TEST(Listing, PlainKeys_StayAsTheyAre) {
 }
 
 TEST(Listing, OtherAnswers_AreErrors) {
-  const std::string begin = "the answer is not a list of objects: ";
+  const std::string begin = "the response is not a list of objects: ";
   EXPECT_EQ(error_of("<ListBucketResult><Contents><Key>a</K"), begin + "Start-end tags mismatch at byte 36");
   EXPECT_EQ(error_of(""), begin + "No document element found at byte 0");
   EXPECT_EQ(error_of("<html></html>"), begin + "it begins with <html>");
   EXPECT_EQ(error_of("<ListBucketResult><Contents><Key>a</Key></Contents></ListBucketResult>"),
             begin + "'a' has no size");
   EXPECT_EQ(error_of("<ListBucketResult><Contents><Size>1</Size></Contents></ListBucketResult>"),
-            begin + "'' is no Key");
+            begin + "'' is not a valid Key");
   EXPECT_EQ(error_of("<ListBucketResult><EncodingType>url</EncodingType><CommonPrefixes><Prefix>%4</Prefix>"
                      "</CommonPrefixes></ListBucketResult>"),
-            begin + "'%4' is no Prefix");
+            begin + "'%4' is not a valid Prefix");
 }
 
 std::string start_of(const cloud::ListRequest& request) {

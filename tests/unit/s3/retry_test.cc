@@ -50,7 +50,7 @@ TEST(Retry, EndsWithPatience) {
   const Status done = Client(options).put("k", as_bytes("x"));
   ASSERT_FALSE(done);
   EXPECT_EQ(done.error().code, Errc::kIo);
-  EXPECT_EQ(done.error().message, "cannot store s3://archive/k: the store answered 503 SlowDown (m)");
+  EXPECT_EQ(done.error().message, "cannot store s3://archive/k: the store responded with 503 SlowDown (m)");
 }
 
 TEST(Retry, NobodyThere_IsAnError) {
@@ -80,9 +80,10 @@ TEST(Retry, NoSuchBucket_IsAConfigurationError) {
   const auto content = client.get("k");
   ASSERT_FALSE(content);
   EXPECT_EQ(content.error().code, Errc::kInvalidArgument);
-  EXPECT_EQ(content.error().message,
-            "cannot read s3://archive/k: the store answered 404 NoSuchBucket (m): create the bucket, or "
-            "correct its name");
+  EXPECT_EQ(
+      content.error().message,
+      "cannot read s3://archive/k: the store responded with 404 NoSuchBucket (m): create the bucket, or "
+      "correct its name");
   EXPECT_FALSE(client.put("k", as_bytes("x")));
   EXPECT_FALSE(client.list({}));
   EXPECT_FALSE(client.remove("k"));
@@ -142,7 +143,7 @@ TEST(Retry, CallThatRepeats_IsADelay) {
   ASSERT_TRUE(client->put("k", as_bytes("x")));
   ASSERT_EQ(store.requests().size(), 2u);
   EXPECT_EQ(delays, (std::vector<std::string>{
-                        "", "cannot store s3://archive/k: the store answered 503 SlowDown (m)"}));
+                        "", "cannot store s3://archive/k: the store responded with 503 SlowDown (m)"}));
   EXPECT_EQ(client->delay(), "");
   EXPECT_EQ(client->name("p/"), "s3://archive/p/ at " + store.url());
 }
@@ -224,14 +225,14 @@ TEST(Retry, MoreThanAskedFor_IsRefused) {
   const auto content = Client(store.options()).get("k", 0, 4);
   ASSERT_FALSE(content);
   EXPECT_EQ(content.error().message,
-            "cannot read s3://archive/k: the answer has more than the 4 bytes that were asked for");
+            "cannot read s3://archive/k: the response is larger than the 4 bytes that were requested");
 }
 
 TEST(Retry, StoreWithoutRanges_IsRefused) {
   FakeStore store({http("200 OK", "0123")});
   const auto content = Client(store.options()).get("k", 4, 4);
   ASSERT_FALSE(content);
-  EXPECT_EQ(content.error().message, "cannot read s3://archive/k: the store does not serve parts of objects");
+  EXPECT_EQ(content.error().message, "cannot read s3://archive/k: the store does not support range requests");
 }
 
 TEST(Retry, AnswerOfAProxy_IsNoSuccess) {

@@ -19,10 +19,10 @@ std::string message_of(long status, std::string_view error, http::Headers header
 TEST(StoreError, WrongClock_IsMeasured) {
   const std::string_view error =
       "<Code>RequestTimeTooSkewed</Code><Message>The difference is too large.</Message>";
-  EXPECT_EQ(
-      message_of(403, error, {{"date", "Thu, 23 May 2013 23:40:00 GMT"}}),
-      "the store answered 403 RequestTimeTooSkewed (The difference is too large.): this machine's clock is "
-      "1200 s ahead of the store's: set it");
+  EXPECT_EQ(message_of(403, error, {{"date", "Thu, 23 May 2013 23:40:00 GMT"}}),
+            "the store responded with 403 RequestTimeTooSkewed (The difference is too large.): this "
+            "machine's clock is "
+            "1200 s ahead of the store's: set it");
   EXPECT_TRUE(message_of(403, error, {{"date", "Fri, 24 May 2013 01:00:00 GMT"}})
                   .ends_with("this machine's clock is 3600 s behind the store's: set it"));
 }
@@ -44,9 +44,10 @@ TEST(StoreError, WrongRegion_IsCorrected) {
 }
 
 TEST(StoreError, OwnRegion_IsNoAdvice) {
-  EXPECT_EQ(message_of(403, "<Code>AccessDenied</Code><Message>Access Denied</Message>",
-                       {{"x-amz-bucket-region", "us-east-1"}}),
-            "the store answered 403 AccessDenied (Access Denied): allow these keys s3:GetObject");
+  EXPECT_EQ(
+      message_of(403, "<Code>AccessDenied</Code><Message>Access Denied</Message>",
+                 {{"x-amz-bucket-region", "us-east-1"}}),
+      "the store responded with 403 AccessDenied (Access Denied): allow these credentials s3:GetObject");
 }
 
 TEST(StoreError, MissingPermission_IsNamed) {
@@ -64,7 +65,7 @@ TEST(StoreError, ObjectInGlacier_IsExplained) {
 }
 
 TEST(StoreError, OtherServers_AreNoticed) {
-  EXPECT_EQ(message_of(404, ""), "the store answered 404: is the endpoint an S3 store?");
+  EXPECT_EQ(message_of(404, ""), "the store responded with 404: is the endpoint an S3 store?");
 }
 
 }  // namespace

@@ -213,7 +213,7 @@ TEST_F(OAuthTest, UnsignedTokens_NeedExplicitOptions) {
   EXPECT_THAT(open(settings_), HasSubstr(kUrl));
   settings_[kModule] = fmt::format("{} required unsecuredValidatorRequiredScope=b;", kOAuthModule);
   ASSERT_EQ(open(settings_), "");
-  EXPECT_THAT(warnings(), HasSubstr("anybody can log in"));
+  EXPECT_THAT(warnings(), HasSubstr("anybody can authenticate"));
   EXPECT_EQ(log_in_unsigned("|a|b").user(), "User:eve");
   EXPECT_THAT(log_in_unsigned("|a").message, HasSubstr("insufficient_scope"));
 }
@@ -236,7 +236,7 @@ TEST_F(OAuthTest, Client_GetsItsTokenFromAFileOrAnEndpoint) {
               {"sasl.jaas.config",
                fmt::format("{} required clientId=id clientSecret=s3cr3t scope=\"a b\";", kOAuthModule)}});
   EXPECT_EQ(asking->begin("", true).error().message,
-            provider.url() + "/token answers with status 401 and the error \"invalid_client\"");
+            provider.url() + "/token responded with status 401 and the error \"invalid_client\"");
   clock_.advance_ms(1000);
   EXPECT_EQ(log_in(asking).user(), "User:ann");
   EXPECT_TRUE(asking->begin("", false));

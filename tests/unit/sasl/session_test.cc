@@ -34,7 +34,7 @@ TEST_F(SessionTest, BeforeTheHandshake_OneSuccessfulApiVersions) {
   EXPECT_EQ(route(token_frame("\0ann\0secret"s)), Kind::kClose);
   connect();
   EXPECT_EQ(route(metadata_frame()), Kind::kClose);
-  EXPECT_THAT(why_, HasSubstr("Metadata before a login; L offers PLAIN, SCRAM-SHA-256"));
+  EXPECT_THAT(why_, HasSubstr("Metadata before authentication; L offers PLAIN, SCRAM-SHA-256"));
   EXPECT_EQ(route(handshake_frame("PLAIN")), Kind::kClose);
 }
 
@@ -65,8 +65,8 @@ TEST_F(SessionTest, WrongPasswordAndUnknownUser_LookAlike) {
   EXPECT_EQ(wrong.error, ErrorCode::kSaslAuthenticationFailed);
   EXPECT_EQ(wrong.step.response, unknown.step.response);
   EXPECT_EQ(wrong.step.delay_ms, 100);
-  EXPECT_EQ(wrong.step.failure, "PLAIN login failed: wrong password for user \"ann\"");
-  EXPECT_EQ(unknown.step.failure, "PLAIN login failed: this listener has no user \"eve\\n\"");
+  EXPECT_EQ(wrong.step.failure, "PLAIN authentication failed: wrong password for user \"ann\"");
+  EXPECT_EQ(unknown.step.failure, "PLAIN authentication failed: this listener has no user \"eve\\n\"");
 }
 
 TEST_F(SessionTest, AnyUserName_IsOneShortLineInTheLog) {
@@ -123,7 +123,7 @@ TEST_F(SessionTest, Renewal_KeepsPrincipalMechanismAndKindOfLogin) {
   plain("ann", "secret");
   const Verdict other = log_in(scram);
   EXPECT_FALSE(other.step.response);
-  EXPECT_THAT(other.step.failure, HasSubstr("another mechanism"));
+  EXPECT_THAT(other.step.failure, HasSubstr("a different mechanism"));
   users_->token = {"ann", "hmac", clock_.wall_ms() + 1000};
   connect();
   EXPECT_EQ(log_in(scram).user(), "User:ann");

@@ -49,15 +49,14 @@ TEST_F(AuthorityTest, ContinuesAfterAnInterruption) {
 TEST_F(AuthorityTest, ReplacesNothingThatItHasNotMade) {
   ASSERT_TRUE(issue({node_holder_}));
   write("foreign.pem", carol_.pem());
-  EXPECT_THAT(error_of(issue({client_holder_, {"foreign", {}}})), HasSubstr("is not from this authority"));
+  EXPECT_THAT(error_of(issue({client_holder_, {"foreign", {}}})), HasSubstr("was not issued by this CA"));
   EXPECT_FALSE(std::filesystem::exists(directory_ / "alice.pem"));
   EXPECT_THAT(error_of(issue({{"n1", {}}})), HasSubstr("belongs to a node"));
   const std::string certificate = read("ca.crt");
   std::filesystem::remove(directory_ / "ca.key");
   EXPECT_THAT(error_of(issue({client_holder_})), HasSubstr("ca.key cannot be read"));
   write("ca.key", to_pem(ca_.key.get()));
-  EXPECT_THAT(error_of(issue({client_holder_})),
-              HasSubstr("is not the certificate of an authority with the key"));
+  EXPECT_THAT(error_of(issue({client_holder_})), HasSubstr("is not the certificate of a CA with the key"));
   EXPECT_EQ(read("ca.crt"), certificate);
 }
 

@@ -48,11 +48,11 @@ TEST_F(ReloadTest, KeepsTheOldStoresUntilTheNewOnesAreUsable) {
       ReloadableTls::open(Side::kServer, from_file(point_to(node_.pem())), NodeUse::kServerAndClient).value();
   const Party next = make_party("node", &ca_), other = make_authority("Other");
   const std::pair<std::string, std::string> bad[] = {
-      {next.pem().substr(0, 500), "is cut short"},
-      {to_pem(next.key.get()) + node_.crt(), "does not fit"},
+      {next.pem().substr(0, 500), "is truncated"},
+      {to_pem(next.key.get()) + node_.crt(), "does not match"},
       {make_party("node", &ca_, {.from_day = -9, .until_day = -1}).pem(), "expired on"},
       {make_party("node", &other).pem(), "is in neither file"},
-      {make_party("node", &ca_, {.usage = "serverAuth"}).pem(), "not for clientAuth"},
+      {make_party("node", &ca_, {.usage = "serverAuth"}).pem(), "not valid for clientAuth"},
       {make_party("node", &ca_, {.from_day = 1}).pem(), "is not valid before"}};
   for (const auto& [bytes, why] : bad) {
     point_to(bytes);
@@ -84,7 +84,7 @@ TEST_F(ReloadTest, FollowsEveryFileOfTheStores) {
       ReloadableTls::open(Side::kServer, config::SecuritySettings::of_listener(loaded.values, "ONE")).value();
   const Party next = make_party("node", &ca_);
   point_to(next.crt());
-  EXPECT_THAT(error_of(settle(*tls)), HasSubstr("does not fit"));
+  EXPECT_THAT(error_of(settle(*tls)), HasSubstr("does not match"));
   locked(next, "second");
   EXPECT_THAT(error_of(settle(*tls)), HasSubstr("listener.name.one.ssl.key.password_file"));
   write("password", "second\n");
@@ -107,7 +107,7 @@ TEST_F(ReloadTest, OtherSettingsMustKeepSubjectAndNames) {
               renamed = make_party("other", &ca_);
   EXPECT_THAT(verdict(narrower), HasSubstr("lacks the alternative name \"127.0.0.1\""));
   EXPECT_EQ(verdict(narrower, {{"ssl.allow.san.changes", "true"}}), "no error");
-  EXPECT_THAT(verdict(renamed), HasSubstr("has another subject"));
+  EXPECT_THAT(verdict(renamed), HasSubstr("has a different subject"));
   EXPECT_EQ(verdict(renamed, {{"ssl.allow.dn.changes", "true"}}), "no error");
   EXPECT_EQ(verdict(wider), "no error");
   EXPECT_TRUE(shows(*tls, node_));
@@ -132,9 +132,9 @@ TEST_F(ReloadTest, ChecksAListenerBeforeTheStart) {
   const Party only_server = make_party("node", &ca_, {.usage = "serverAuth"});
   EXPECT_TRUE(is_clean(findings(only_server, NodeUse::kServer)));
   EXPECT_THAT(findings(only_server, NodeUse::kServerAndClient).errors,
-              ElementsAre(HasSubstr("the certificate is not for clientAuth")));
+              ElementsAre(HasSubstr("the certificate is not valid for clientAuth")));
   EXPECT_THAT(findings(make_party("node", &ca_, {.hosts = {"a", "b"}}), NodeUse::kNone).warnings,
-              ElementsAre(HasSubstr("L advertises localhost, but its certificate names a, b")));
+              ElementsAre(HasSubstr("L advertises localhost, but its certificate lists a, b")));
   EXPECT_TRUE(is_clean(findings(make_party("node", &ca_, {.until_day = 31}), NodeUse::kServer)));
   EXPECT_THAT(findings(make_party("node", &ca_, {.until_day = 29}), NodeUse::kServer).warnings,
               ElementsAre(HasSubstr("expires on")));

@@ -86,7 +86,7 @@ TEST_F(StoresTest, ReadsTrustStoresOfKeytool) {
   EXPECT_EQ(trusted("trust.jks", ""), sample("ca.pem"));
   EXPECT_EQ(trusted("keytool.jks", "store-secret"), chain_);
   EXPECT_THAT(trusted("trust.p12", ""), HasSubstr("set ssl.truststore.password"));
-  EXPECT_THAT(trusted("trust.jks", "wrong"), HasSubstr("another password"));
+  EXPECT_THAT(trusted("trust.jks", "wrong"), HasSubstr("a different password"));
 }
 
 TEST_F(StoresTest, ReadsBundlesAndCertificatesWithTrustSettings) {
@@ -109,7 +109,7 @@ TEST_F(StoresTest, ReadsBundlesAndCertificatesWithTrustSettings) {
   for (const std::string& bytes : {der, block("PKCS7", der), block("CERTIFICATE", der)})
     EXPECT_EQ(trusted(bytes), ca_.crt() + other.crt());
   for (size_t size = 1; size < der.size(); ++size)
-    ASSERT_THAT(trusted(block("PKCS7", der.substr(0, size))), HasSubstr("has a damaged PKCS7 block"));
+    ASSERT_THAT(trusted(block("PKCS7", der.substr(0, size))), HasSubstr("has a corrupt PKCS7 block"));
 
   const auto with_settings = [&](auto add) {
     const Certificate copy(X509_dup(ca_.certificate.get()));
@@ -152,14 +152,14 @@ TEST_F(StoresTest, NamesWhatIsWrongButNoSecret) {
       {directory_ / "pipe", {}, "is not a regular file"},
       {write("empty", ""), {}, "is empty"},
       {write("text", "root-secret"), {}, "is neither PEM nor PKCS12 nor JKS"},
-      {write("half", node_.pem().substr(0, node_.pem().size() - 40)), {}, "is cut short"},
+      {write("half", node_.pem().substr(0, node_.pem().size() - 40)), {}, "is truncated"},
       {write("crt", node_.crt()), {}, "has no private key"},
       {sample_path("pkcs1.pem"), {}, "has no certificate"},
-      {write("other", sample("pkcs1.pem") + node_.crt()), {}, "other does not fit its certificate"},
+      {write("other", sample("pkcs1.pem") + node_.crt()), {}, "other does not match its certificate"},
       {write("locked", sample("pkcs8-encrypted.pem") + chain_), {}, "set ssl.key.password"},
-      {write("old", sample("pkcs1-encrypted.pem") + chain_), wrong, "another password for its key"},
-      {sample_path("openssl.p12"), wrong, "another password for the store"},
-      {sample_path("keytool.jks"), wrong, "another password for the store"},
+      {write("old", sample("pkcs1-encrypted.pem") + chain_), wrong, "a different password for its key"},
+      {sample_path("openssl.p12"), wrong, "a different password for the store"},
+      {sample_path("keytool.jks"), wrong, "a different password for the store"},
       {sample_path("keytool.jks"), store_password_, "ssl.key.password is not set"},
       {node_.pem(), {}, "must be the path of a file"},
       {write("fine", node_.pem()), key_store(node_), "are both set"}};

@@ -120,13 +120,14 @@ TEST_P(TlsTransportTest, NamesTheClientByTheRules) {
 TEST_P(TlsTransportTest, TellsBothSidesWhyAClientIsRefused) {
   const Party other = make_authority("Other CA");
   const std::tuple<Pairs, const char*, const char*> cases[] = {
-      {{}, "has shown no certificate", "demands a client certificate"},
+      {{}, "presented no certificate", "requires a client certificate"},
       {key_store(make_party("x", &other)), "the issuer \"CN=Other CA\" is not in",
        "does not trust \"CN=Other CA\""},
       {key_store(make_party("x", &ca_, {.from_day = -9, .until_day = -2})), "\"CN=x\" expired on",
        "has expired"},
-      {key_store(make_party("x", &ca_, {.from_day = 2})), "is not valid before", "has refused \"CN=x\""},
-      {key_store(make_party("x", &ca_, {.usage = "serverAuth"})), "is not for clientAuth", "clientAuth"}};
+      {key_store(make_party("x", &ca_, {.from_day = 2})), "is not valid before", "rejected \"CN=x\""},
+      {key_store(make_party("x", &ca_, {.usage = "serverAuth"})), "is not valid for clientAuth",
+       "clientAuth"}};
   for (const auto& [own, in_server, in_client] : cases) {
     const Link both = mutual(own);
     EXPECT_THAT(error_of(both.server_state), HasSubstr(in_server));

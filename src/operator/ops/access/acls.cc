@@ -53,7 +53,7 @@ Result<AccessRules> send_rules(Session& session, std::span<const Rule> rules,
                      session.cluster().ask_controller<Response>(make_request(part), code_of));
     const std::vector<Item>& items = (*answer).*results;
     if (items.size() != part.size())
-      return fail(Errc::kCorruption, "the broker has not answered for each rule");
+      return fail(Errc::kCorruption, "the broker did not return a result for every ACL");
     for (size_t i = 0; i < part.size(); ++i) {
       if (items[i].error_code == ErrorCode::kNone) {
         done.push_back(part[i]);

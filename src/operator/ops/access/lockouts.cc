@@ -90,12 +90,13 @@ class Forecast {
       lines.push_back(fmt::format("{} {} locked out of {}, where it has used {}", shown(who.first),
                                   tense("would be", "is"), who.second, operations_text(operations)));
     for (const std::string& resource : closed_)
-      lines.push_back(resource +
-                      " had no rules and was open to everybody; with these, all others need rules too");
+      lines.push_back(
+          resource +
+          " had no ACLs and was open to everybody; with these ACLs, all other clients need ACLs too");
     for (const auto& [resource, losers] : lost_) add_losses(resource, losers, lines);
     for (const std::string& resource : opened_)
       lines.push_back(fmt::format(
-          "{} {} its last rule, and {} open to everybody, because allow.everyone.if.no.acl.found is true",
+          "{} {} its last ACL, and {} open to everybody, because allow.everyone.if.no.acl.found is true",
           resource, tense("would lose", "has lost"), tense("be", "is")));
     return lines;
   }
@@ -148,8 +149,8 @@ class Forecast {
           was.rule != nullptr || is.rule != nullptr || about.resource_type == AclResourceType::kCluster;
       if (is_grave && nodes_.contains(principal))
         harm_to_nodes_ = fmt::format(
-            "{} is the nodes' own user and no super user, and {} {} on {}; nodes need their rights at each "
-            "other, and for the console",
+            "{} is the inter-broker principal and is not a super user, and {} {} on {}; nodes need these "
+            "permissions for each other and for the console",
             shown(principal), change_.force ? tense("would lose", "has lost") : "would lose",
             operations_text(lost_[resource][principal]), resource);
     }
@@ -163,7 +164,7 @@ class Forecast {
                                       (nodes_.contains(principal) ? " (the nodes and the console)" : ""));
     }
     if (const auto rest = losers.find(std::string(kEveryUser)); rest != losers.end())
-      by_loss[rest->second].emplace_back("all other clients but super users");
+      by_loss[rest->second].emplace_back("all other clients except super users");
     for (const auto& [operations, names] : by_loss)
       lines.push_back(fmt::format("on {}, {} {} {}", resource, in_words(names), tense("would lose", "lost"),
                                   operations_text(operations)));
@@ -225,18 +226,18 @@ Result<std::vector<std::string>> foresee_lockouts(Session& session, const std::v
   if (!forecast.harm_to_nodes().empty() && !change.force) {
     session.report.offer_force();
     return fail(Errc::kUnsupported,
-                forecast.harm_to_nodes() + ". Put it into super.users first, or give --force");
+                forecast.harm_to_nodes() + ". Add it to super.users first, or use --force");
   }
   std::vector<std::string> lines = forecast.sentences();
   if (!unknown.empty()) {
     lines.push_back(
-        fmt::format("who is locked out at {} is unknown: {}", name_brokers(unknown),
+        fmt::format("cannot determine who is locked out on {}: {}", name_brokers(unknown),
                     std::ranges::find(brokers, unknown.front(), &BrokerAccess::id)->fault->message));
   } else if (lines.empty() && change.dry_run) {
     lines.emplace_back(std::ranges::any_of(brokers, &BrokerAccess::shows_settings)
-                           ? "nobody would lose a right"
-                           : "nobody would lose a right, unless allow.everyone.if.no.acl.found is true; the "
-                             "brokers do not show it");
+                           ? "nobody would lose a permission"
+                           : "nobody would lose a permission, unless allow.everyone.if.no.acl.found is true; "
+                             "the brokers do not report that setting");
   }
   return lines;
 }

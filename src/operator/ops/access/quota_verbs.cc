@@ -73,7 +73,7 @@ Result<double> parse_quota_value(QuotaKind kind, std::string_view text) {
 // A rule's principal has a type, but a quota's user has none. With the type, the quota would limit nobody.
 Status check_quota_user(std::string_view user) {
   if (user == "*" || user == "<default>")
-    return fail(Errc::kInvalidArgument, "for all users, give --each-user");
+    return fail(Errc::kInvalidArgument, "for all users, use --each-user");
   if (!user.starts_with("User:")) return {};
   return fail(Errc::kInvalidArgument,
               fmt::format("write the user without its type: --for-user {}", user.substr(5)));
@@ -112,7 +112,7 @@ Result<std::vector<QuotaOutcome>> change_quotas(Session& session, const QuotaCha
                                                 QuotaOperations operations) {
   const QuotaTarget& target = options.target;
   TRIBUTARY_TRY(check_quota_user(target.user.value_or("")));
-  if (operations.empty()) return fail(Errc::kInvalidArgument, "nothing to change; name a quota");
+  if (operations.empty()) return fail(Errc::kInvalidArgument, "nothing to change; specify a quota");
   for (const auto& operation : operations) {
     if (std::ranges::count(operations, operation.key, &QuotaOperations::value_type::key) > 1)
       return fail(Errc::kInvalidArgument,
@@ -120,7 +120,8 @@ Result<std::vector<QuotaOutcome>> change_quotas(Session& session, const QuotaCha
   }
   if ((target.user && target.default_user) || (target.client_id && target.default_client_id) ||
       (target.ip && target.default_ip))
-    return fail(Errc::kInvalidArgument, "a quota is for one name or for each, but not for both");
+    return fail(Errc::kInvalidArgument,
+                "a quota applies either to one name or to each name (the default), not to both");
   wire::AlterClientQuotasRequest request;
   request.validate_only = options.dry_run;
   auto& entry = request.entries.emplace_back();
@@ -186,7 +187,7 @@ Result<std::vector<ListedQuota>> quota_show(Session& session, const QuotaShowOpt
     return quota.entity.user.value_or("").empty() && quota.entity.client_id.value_or("").empty();
   };
   if (std::ranges::any_of(counting, is_default))
-    session.report.footnote("a default does not count for the user as which the nodes log in");
+    session.report.footnote("default quotas do not apply to the inter-broker user");
   return list_quotas(session.report, counting);
 }
 

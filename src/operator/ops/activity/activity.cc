@@ -34,9 +34,9 @@ void note_partial_sums(Session& session, const ClusterActivity& activity) {
   for (const BrokerActivity& broker : activity.brokers) {
     const auto span = lacking.find(broker.id);
     if (span == lacking.end()) continue;
-    session.report.note(
-        fmt::format("the sums from {} to {} lack broker {}: it has started since, or its clock differs",
-                    to_rfc3339(span->second.first), to_rfc3339(span->second.second), broker.id));
+    session.report.note(fmt::format(
+        "the totals from {} to {} do not include broker {}: it has started since then, or its clock differs",
+        to_rfc3339(span->second.first), to_rfc3339(span->second.second), broker.id));
   }
 }
 
@@ -61,14 +61,14 @@ Result<ClusterActivity> cluster_activity(Session& session, const ActivityOptions
     if (broker.alive) {
       questions[broker.id].push_back(reports::kSamples.key({options.minutes}));
     } else {
-      session.report.failure(fmt::format("the numbers of broker {} are missing", broker.id),
-                             "it does not run, so the sums also lack its earlier traffic");
+      session.report.failure(fmt::format("the statistics of broker {} are missing", broker.id),
+                             "the broker is not running, so the totals also omit its earlier traffic");
     }
   }
   TRIBUTARY_ASSIGN(const auto reports, inquiry.ask<reports::Sample>(questions));
   if (!inquiry.unknowing().empty())
     session.report.note(fmt::format(
-        "only current versions of Tributary tell their traffic, so the sums lack these brokers: {}",
+        "only current versions of Tributary report their traffic, so the totals omit these brokers: {}",
         fmt::join(inquiry.unknowing(), ", ")));
   std::vector<int32_t> silent;
   for (const RegisteredBroker& broker : registered) {

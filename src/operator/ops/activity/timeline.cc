@@ -33,12 +33,12 @@ class TimelineReader {
     add_logs(facts_, {0});
     TRIBUTARY_TRY(divide_logs());
     if (!lay_out_timeline(records_, timeline_))
-      note(
-          fmt::format("a partition has more than {} spans of a kind, so its last one includes all later ones",
-                      kMostSpansOfKind));
+      note(fmt::format(
+          "a partition has more than {} ranges of one kind, so its last range includes all later ones",
+          kMostSpansOfKind));
     if (timeline_.partitions_total > kMostTimelineRows)
-      note(fmt::format("the timeline and its sums have only the first {} of {} partitions", kMostTimelineRows,
-                       timeline_.partitions_total));
+      note(fmt::format("the timeline and its totals cover only the first {} of {} partitions",
+                       kMostTimelineRows, timeline_.partitions_total));
     timeline_.hourly_files_until = hourly_files_until();
     return std::move(timeline_);
   }
@@ -87,7 +87,7 @@ class TimelineReader {
     timeline_.partitions_total = static_cast<size_t>(std::max(chosen.partitions, 0));
     timeline_.is_archived = true;
     if (found.size() > 1)
-      note(fmt::format("the archive has {} topics of this name; this is the one with the id {}", found.size(),
+      note(fmt::format("the archive has {} topics with this name; this is the one with ID {}", found.size(),
                        id_));
     return {};
   }
@@ -97,9 +97,9 @@ class TimelineReader {
     timeline_.is_archived =
         std::ranges::any_of(facts_, [](const auto& one) { return one.second.is_archived; });
     if (const size_t untold = topic_.partitions.size() - facts_.size(); untold > 0)
-      note(fmt::format("the records on disk are left out for {} of its partitions, because {}", untold,
-                       inquiry_.unknowing().empty() ? "no leader has answered"
-                                                    : "only current versions of Tributary tell them"));
+      note(fmt::format("the records on disk are omitted for {} of its partitions, because {}", untold,
+                       inquiry_.unknowing().empty() ? "no leader responded"
+                                                    : "only current versions of Tributary report them"));
     return {};
   }
 
@@ -140,11 +140,11 @@ class TimelineReader {
     if (!listing.thinned.empty())
       note(
           fmt::format("in {} of its partitions only the oldest and newest objects were listed, and the "
-                      "others are estimated; 'tributary archive verify' finds gaps among those",
+                      "others are estimated; 'tributary archive verify' finds gaps among them",
                       listing.thinned.size()));
     if (listing.is_cut)
       note(fmt::format(
-          "the archive is left out for {} of its partitions, because the listing would take too long",
+          "the archive is omitted for {} of its partitions, because the listing would take too long",
           rows() - std::ssize(records_)));
     return {};
   }

@@ -48,7 +48,7 @@ Result<bool> awaits_restore(Session& session) {
 }
 
 Result<bool> begin_hold(Session& session, const std::string& lost) {
-  return change_records(session, "the hold",
+  return change_records(session, "the recovery state",
                         {{ConfigOperation::kSet, std::string(link::kOrderedHoldKey), lost}});
 }
 
@@ -63,7 +63,7 @@ Result<bool> end_hold(Session& session, bool dry_run) {
     changes.push_back({ConfigOperation::kSet, std::string(link::kIncarnationKey),
                        archive::next_incarnation(highest, Random::from_system().next())});
   }
-  return change_records(session, "the hold", changes, dry_run);
+  return change_records(session, "the recovery state", changes, dry_run);
 }
 
 Json to_json(const ResumedArchive& resumed) { return {{"was_held", resumed.was_held}}; }
@@ -74,9 +74,9 @@ Result<ResumedArchive> archive_resume(Session& session, const ArchiveResumeOptio
   TRIBUTARY_ASSIGN(const bool has_ended, end_hold(session, options.dry_run));
   if (has_ended)
     session.report.note(fmt::format(
-        "links, uploads and hourly files {} on. Links copy again what their sources still have, so "
-        "hourly files can get second rows; the archive keeps the lost topics as deleted ones",
-        options.dry_run ? "would go" : "go"));
+        "links, uploads and hourly files {}. Links copy the records that their sources still have again, so "
+        "hourly files can contain duplicate rows; the archive keeps the lost topics as deleted topics",
+        options.dry_run ? "would resume" : "resume"));
   return ResumedArchive{true};
 }
 

@@ -22,7 +22,7 @@ std::vector<ArchiveFault> find_unattended(const ArchiveStatus& status,
     faults.push_back(
         {-1, "leader",
          fmt::format("no broker archives {} of the {} partitions of {}: they have no leader, or their "
-                     "leaders have other archive settings; see 'tributary topic describe {}'",
+                     "leaders have different archive settings; see 'tributary topic describe {}'",
                      topic.partitions - attended, topic.partitions, topic.name, topic.name)});
   }
   return faults;
@@ -88,7 +88,7 @@ Result<ArchiveStatus> archive_status(Session& session, const ArchiveStatusOption
     session.report.end_early(*unreached);
   } else if (status.topics.empty() && status.faults.empty()) {
     session.report.footnote(
-        "no topic is archived; tributary.archive.topics and remote.storage.enable choose them");
+        "no topic is archived; select topics with tributary.archive.topics or remote.storage.enable");
   }
   return status;
 }

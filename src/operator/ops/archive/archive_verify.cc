@@ -32,14 +32,14 @@ class TopicVerdict {
       TRIBUTARY_TRY(judge_compaction(index, partition, options.accept_gaps));
       judge_log(index, partition);
       if (survey_.is_own && !topic_.exists && partition.lacks_end_mark)
-        add_note(
-            index, "unknown_end",
-            "the topic is deleted, and no leader has marked where its log ended, so its last records may "
-            "be missing");
+        add_note(index, "unknown_end",
+                 "the topic was deleted, and no leader recorded where its log ended, so its last records may "
+                 "be missing");
       for (const archive::OffsetRange& overlap : partition.found.overlaps)
         add_note(index, "overlap",
-                 fmt::format("objects overlap in {}, as after a change of leader; readers use one of them",
-                             to_string(overlap)),
+                 fmt::format(
+                     "objects overlap in {}, which is normal after a leader change; readers use one of them",
+                     to_string(overlap)),
                  overlap);
       bytes_ += partition.found.bytes;
     }
@@ -72,7 +72,7 @@ class TopicVerdict {
     const Offset log_start = partition.log ? partition.log->start : INT64_MAX;
     for (const archive::OffsetRange& gap : archive::without(partition.found.gaps, {{0, log_start}}))
       add_failure(index, "gap",
-                  fmt::format("the archive lacks {}; the leader uploads them again now", to_string(gap)),
+                  fmt::format("the archive lacks {}; the leader is uploading them again", to_string(gap)),
                   gap);
     std::vector<archive::OffsetRange> accepted = partition.found.accepted_gaps;
     // A leader that has not answered may still have the records.
@@ -85,9 +85,9 @@ class TopicVerdict {
       } else {
         add_failure(
             index, "gap",
-            fmt::format("the archive lacks {}; put back their objects below {}{}", to_string(gap),
+            fmt::format("the archive lacks {}; put their objects back under {}{}", to_string(gap),
                         archive::PartitionAddress{survey_.cluster, topic_.name, topic_.id, index}.prefix(),
-                        survey_.is_own ? ", or give them up with --accept-gaps" : ""),
+                        survey_.is_own ? ", or accept the loss with --accept-gaps" : ""),
             gap);
       }
     }
@@ -101,8 +101,8 @@ class TopicVerdict {
   Status judge_compaction(int32_t index, const SurveyedPartition& partition, bool accepts) {
     for (const auto& [offset, is_accepted] : partition.found.compacted) {
       const std::string text = fmt::format(
-          "compaction may have removed tombstones from offset {} on while the topic was not archived, so a "
-          "restore can bring back deleted keys",
+          "compaction may have removed tombstones at or after offset {} while the topic was not archived, so "
+          "a restore can bring back deleted keys",
           offset);
       if (!is_accepted && !accepts) {
         add_failure(
@@ -124,13 +124,13 @@ class TopicVerdict {
       if (topic_.is_archived_now)
         add_failure(
             index, "not_compared",
-            "no leader knows how far the partition is archived; 'tributary archive status' tells why");
+            "no leader knows how far the partition is archived; 'tributary archive status' shows why");
       return;
     }
     waiting_ += partition.log->waiting;
     if (partition.log->is_late)
       add_failure(index, "late",
-                  "records have waited too long for their upload; 'tributary archive status' tells why");
+                  "records have waited too long to be uploaded; 'tributary archive status' shows why");
     if (const archive::OffsetRange ahead{partition.log->end, partition.found.stored.until};
         ahead.from < ahead.until)
       add_failure(
@@ -164,7 +164,7 @@ class TopicVerdict {
 
   std::string subject(int32_t index) const {
     const std::string name = index < 0 ? topic_.name : fmt::format("{}-{}", topic_.name, index);
-    return topic_.is_archived_now ? name : fmt::format("{} (id {})", name, topic_.id.to_string());
+    return topic_.is_archived_now ? name : fmt::format("{} (ID {})", name, topic_.id.to_string());
   }
 
   Session& session_;
@@ -252,10 +252,11 @@ Result<VerifiedArchive> archive_verify(Session& session, const ArchiveVerifyOpti
     if (topic.is_archived_now && (verdict.has_failed() || repairs_settings)) to_repair.push_back(topic.id);
   }
   session.report.begin_footnotes();
-  if (waiting > 0) session.report.note(fmt::format("{} records wait for their upload", waiting));
+  if (waiting > 0) session.report.note(fmt::format("{} records are waiting to be uploaded", waiting));
   if (!to_repair.empty())
     session.report.note(
-        "the leaders store again what the archive lacks and their logs have; then run this again");
+        "the leaders are uploading the missing data that their logs still have; run this command again "
+        "afterward");
   if (!survey.is_own) return verified;
   if (const Status asked = ask_for_repairs(session, std::move(to_repair)); !asked)
     session.report.end_early(asked.error());

@@ -28,7 +28,7 @@ Result<std::optional<ArchiveAnswer>> read_report(Session& session, const ConfigR
 
 tl::unexpected<Error> no_archive() {
   return fail(Errc::kUnsupported,
-              "no broker of this cluster knows this request; it needs a current Tributary");
+              "no broker in this cluster supports this request; it requires a current version of Tributary");
 }
 
 // A broker that does not answer in time, but tells its status, waits for the store.
@@ -37,9 +37,9 @@ Error blame_store(Session& session, const ConfigResource& broker, Error error) {
   const auto answer = read_report(session, broker, reports::kArchiveStatus);
   if (!answer || !*answer) return error;
   const auto status = reports::understood<reports::ArchiveStatus>((*answer)->parts.front());
-  return {Errc::kUnsupported, fmt::format("{} has not answered broker {} within --timeout{}{}",
-                                          status.store.empty() ? "the store" : status.store, broker.name,
-                                          status.fault.empty() ? "" : ": ", status.fault)};
+  return {Errc::kUnsupported, fmt::format("{} did not respond to broker {} within --timeout{}{}",
+                                          status.store.empty() ? "the object store" : status.store,
+                                          broker.name, status.fault.empty() ? "" : ": ", status.fault)};
 }
 
 Result<std::optional<ArchiveAnswer>> read_answer(Session& session, const ConfigResource& broker,
@@ -111,7 +111,8 @@ Result<ArchiveStatus> read_archive_status(Session& session, std::optional<Error>
   }
   if (stores.empty() && unreached != nullptr && *unreached) return tl::unexpected(**unreached);
   if (stores.empty())
-    return fail(Errc::kUnsupported, "no broker of this cluster has an archive; it needs Tributary");
+    return fail(Errc::kUnsupported,
+                "no broker in this cluster has an archive; the archive requires Tributary brokers");
   if (std::string fault = compare_stores(stores); !fault.empty())
     status.faults.push_back({-1, "stores", std::move(fault)});
   for (auto& [name, topic] : topics) status.topics.push_back(std::move(topic));

@@ -41,7 +41,7 @@ Result<GatheredEnds> find_gathered_ends(Cluster& cluster, const std::string& nam
   for (const auto& [id, end] : ends) {
     const Offset start = starts[id].offset;
     if (start < 0 || end.offset < 0)
-      return fail(Errc::kBusy, fmt::format("{} partition {} does not answer", id.first, id.second));
+      return fail(Errc::kBusy, fmt::format("{} partition {} is unavailable", id.first, id.second));
     BatchRange range{id, topic.topics.front().find(id.second)->leader, end.offset, end.offset};
     bool is_complete = false;
     for (Offset step = kFirstStep; !is_complete && range.from > start; step *= 8) {
@@ -99,7 +99,7 @@ Result<CopiedOffsets> read_copied_offsets(Session& session, const RecoverOptions
     const Status read = other.is_target ? add_copied_offsets(other, options, topics, copied.known) : Status{};
     if (read) continue;
     if (read.error().code == Errc::kCancelled) return tl::unexpected(read.error());
-    session.report.note(fmt::format("{} does not tell what it has copied from {}: {}", other.name,
+    session.report.note(fmt::format("{} did not report what it has copied from {}: {}", other.name,
                                     options.name, read.error().message));
     copied.silent.push_back(other.name);
   }

@@ -104,9 +104,8 @@ class GroupRestorer {
       if (is_wanted(group)) TRIBUTARY_TRY(restore_group(group, OffsetKind::kShareStart, archived));
     if (!share_groups_.empty() && !have_configs)
       session_.report.note(fmt::format(
-          "the configs of share groups are not restored. Without its topic for dead letters, a group skips "
-          "the "
-          "records that fail. So check these with 'config list --group' before you start their members: {}",
+          "share group configs are not restored. Without its dead-letter topic, a group skips the records "
+          "that fail. Check these groups with 'config list --group' before you start their members: {}",
           fmt::join(share_groups_, ", ")));
     return {};
   }
@@ -202,8 +201,8 @@ class GroupRestorer {
     const Offset last = std::clamp<Offset>(found->same_until, 0, end.offset);
     if (found->offset > last)
       session_.report.note(
-          fmt::format("{} was restored up to offset {}, so the group gets that instead of {}", what, last,
-                      found->offset));
+          fmt::format("{} was restored up to offset {}, so the group gets that offset instead of {}", what,
+                      last, found->offset));
     return std::max(std::min(found->offset, last), start.offset);
   }
 
@@ -213,7 +212,7 @@ class GroupRestorer {
       const wire::ErrorCode code = codes.at(id);
       const std::string advice =
           code == wire::ErrorCode::kUnknownMemberId || code == wire::ErrorCode::kNonEmptyGroup
-              ? fmt::format("the group has members. Stop them, and give it offset {} with 'group seek'",
+              ? fmt::format("the group has active members. Stop them, and set offset {} with 'group seek'",
                             offset)
               : "";
       if (code != wire::ErrorCode::kNone)
@@ -233,25 +232,27 @@ class GroupRestorer {
 void report_left_out(Session& session, const GroupRestoreOptions& options, const LeftOut& left_out,
                      bool has_restored) {
   for (const std::string& topic : left_out.restoring)
-    session.report.failure(
-        topic, "its restore has not ended, so no group gets offsets for it; repeat the command then");
+    session.report.failure(topic,
+                           "its restore has not finished, so no group offsets are restored for it; repeat "
+                           "the command when it has finished");
   if (left_out.committed > 0)
     session.report.note(fmt::format(
-        "{} offsets stay as they are, because their groups have committed them here", left_out.committed));
+        "{} offsets are unchanged, because their groups have already committed offsets in this cluster",
+        left_out.committed));
   const bool has_any = has_restored || left_out.committed > 0;
   const auto say = [&](const std::string& cause, const std::set<std::string>& topics) {
     if (topics.empty()) return;
     const std::string text =
         fmt::format("{}: {}. Restore them, and repeat the command", cause, fmt::join(topics, ", "));
-    has_any ? session.report.note("some offsets are left out, because " + text)
+    has_any ? session.report.note("some offsets are skipped, because " + text)
             : session.report.failure("no offsets are restored", text);
   };
-  say("this cluster lacks these topics, or partitions of them", left_out.unknown_topics);
-  say("they were committed for other topics with these names", left_out.namesakes);
+  say("this cluster lacks these topics, or some of their partitions", left_out.unknown_topics);
+  say("they were committed for different topics with the same names", left_out.namesakes);
   if (has_any || session.report.failed()) return;
   options.groups.names.empty()
       ? session.report.note("the archive has no group with offsets")
-      : session.report.failure("no offsets are restored", "the archive has none of such a group");
+      : session.report.failure("no offsets are restored", "the archive has no offsets for a matching group");
 }
 
 }  // namespace
@@ -283,7 +284,7 @@ Result<std::optional<std::vector<RestoredOffset>>> group_restore(Session& sessio
     TRIBUTARY_TRY(find_archived_topic(session, source, kGroupOffsetsTopic, ""));
   if (!read->has_records)
     return fail(Errc::kNotFound,
-                "the archive has no offsets that were committed in this span; try an earlier --since");
+                "the archive has no offsets that were committed in this time range; try an earlier --since");
   GroupRestorer restorer(session, std::move(topics));
   TRIBUTARY_TRY(restorer.restore(*read, [&](const std::string& group) { return wanted.match(group); }));
   session.report.begin_footnotes();
@@ -315,28 +316,29 @@ Status restore_groups(Session& session, const ArchiveSource& source, std::span<c
   logs.copy = fmt::format("{}offsets_{:08x}", link::kSideTopicPrefix,
                           crc32c(as_bytes(fmt::format("{}", fmt::join(names, "/")))));
   TRIBUTARY_ASSIGN(const auto read, read_offset_logs_apart(session, logs));
-  if (!read) return fail(Errc::kUnsupported, "cannot read the offsets of consumer groups");
+  if (!read) return fail(Errc::kUnsupported, "cannot read the consumer group offsets");
   if (read->has_gaps) session.report.note("because of the gaps, groups may lack offsets or have older ones");
   GroupRestorer restorer(session, std::move(topics));
   TRIBUTARY_TRY(restorer.restore(*read, [](const std::string&) { return true; }, source.has_group_configs));
   if (const auto& withheld = read->offsets.withheld(); !withheld.empty())
     session.report.failure(
-        fmt::format("transactions in doubt of the groups {}", fmt::join(withheld, ", ")),
-        fmt::format("the archive may lack what they wrote after {}, so the groups get their offsets of that "
-                    "time. Their jobs skip no input, but may process some a second time",
-                    to_rfc3339(source.complete_ms)));
+        fmt::format("transactions in doubt for the groups {}", fmt::join(withheld, ", ")),
+        fmt::format(
+            "the archive may lack what these transactions wrote after {}, so the groups get their offsets as "
+            "of that time. Their applications skip no input, but may process some of it twice",
+            to_rfc3339(source.complete_ms)));
   if (const auto& ahead = restorer.left_out.groups_ahead; !ahead.empty())
     session.report.note(fmt::format(
         "these groups keep the later offsets that they have committed here: {}. If their consumers ran "
-        "during the restore, they may have skipped records; 'group seek' takes them back",
+        "during the restore, they may have skipped records; use 'group seek' to rewind them",
         fmt::join(ahead, ", ")));
   std::set<std::string_view> groups;
   for (const RestoredOffset& one : restorer.restored)
     if (one.error == wire::ErrorCode::kNone) groups.insert(one.group);
   if (!groups.empty()) {
-    session.report.note(fmt::format("consumer groups that have their offsets again: {}", groups.size()));
+    session.report.note(fmt::format("consumer groups whose offsets were restored: {}", groups.size()));
   } else if (!read->is_archived) {
-    session.report.note("the archive has no offsets of consumer groups; 'group seek' sets them");
+    session.report.note("the archive has no consumer group offsets; set them with 'group seek'");
   }
   return {};
 }

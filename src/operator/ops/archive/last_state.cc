@@ -73,16 +73,17 @@ Status restore_links(Session& session, const LastState& state) {
     }
   }
   if (!replays.empty())
-    session.report.note(fmt::format("these replays do not go on; start them again if they had not ended: {}",
-                                    fmt::join(replays, ", ")));
+    session.report.note(
+        fmt::format("these replays are not resumed; start them again if they had not finished: {}",
+                    fmt::join(replays, ", ")));
   return set_configs(session, state, {ConfigResource::Type::kBroker, ""}, changes);
 }
 
 void name_lost_settings(Report& report, const LastState& state) {
   if (!state.is_whole())
     return report.note(
-        "an earlier version has written this archive, so it has no configs of groups and no links. The links "
-        "of the description are back; repeat what you had done to links at run time");
+        "this archive was written by an earlier version, so it has no group configs and no links. The links "
+        "in the platform file are restored; repeat any changes that you had made to links at run time");
   std::set<std::string> secret, of_brokers;
   for (const Json& item : items_of_type(state.items, "secret")) secret.emplace(text_in(item, "name"));
   for (const Json& item : items_of_type(state.items, "broker_config"))
@@ -93,7 +94,7 @@ void name_lost_settings(Report& report, const LastState& state) {
                     "--broker-defaults': {}",
                     fmt::join(secret, ", ")));
   if (!of_brokers.empty())
-    report.note(fmt::format("single brokers had these dynamic configs, which are not restored: {}",
+    report.note(fmt::format("individual brokers had these dynamic configs, which are not restored: {}",
                             fmt::join(of_brokers, ", ")));
 }
 

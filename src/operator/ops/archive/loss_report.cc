@@ -80,28 +80,28 @@ void report_torn_transactions(Report& report, const Recovery& recovery, Timestam
   for (const RestoredTopic& topic : recovery.topics)
     if (topic.records && topic.records->last_commit_ms > complete_ms) topics.push_back(topic.name);
   if (topics.empty()) return;
-  report.failure(
-      fmt::format("transactions in doubt in {}", fmt::join(topics, ", ")),
-      fmt::format("they committed after {}, and the archive has all partitions only until then. So "
-                  "their records in other partitions may be lost",
-                  to_rfc3339(complete_ms)));
+  report.failure(fmt::format("transactions in doubt in {}", fmt::join(topics, ", ")),
+                 fmt::format("they committed after {}, and the archive is complete for all partitions only "
+                             "up to that time. Their records in other partitions may be lost",
+                             to_rfc3339(complete_ms)));
 }
 
 void note_missing_parts(Report& report, const Recovery& recovery, const CopiedOffsets& copied) {
   for (const RestoredTopic& topic : recovery.topics) {
     if (const size_t count = lost_partitions(topic, copied); count > topic.ends.size())
       report.note(fmt::format(
-          "{0} had {1} partitions, but the archive knows only {2}. If the topic lacks the others now, "
-          "'tributary topic add-partitions {0} -p {1}' adds them, empty",
+          "{0} had {1} partitions, but the archive has only {2}. If the other partitions are missing now, "
+          "'tributary topic add-partitions {0} -p {1}' adds them as empty partitions",
           topic.name, count, topic.ends.size()));
   }
   if (!recovery.unarchived_topics.empty())
-    report.note(fmt::format("the archive has nothing of these topics, so they begin empty: {}",
+    report.note(fmt::format("the archive has no data for these topics, so they start empty: {}",
                             fmt::join(recovery.unarchived_topics, ", ")));
   if (!recovery.deleted_topics.empty())
-    report.note(fmt::format(
-        "these topics had been deleted, and do not come back: {}. 'tributary restore TOPIC' brings one back",
-        fmt::join(recovery.deleted_topics, ", ")));
+    report.note(
+        fmt::format("these topics had been deleted, and are not restored: {}. To restore one, run 'tributary "
+                    "restore TOPIC'",
+                    fmt::join(recovery.deleted_topics, ", ")));
 }
 
 std::string summary_of(const Report& report, const RecoverOptions& options, const Recovery& recovery) {
@@ -113,8 +113,8 @@ std::string summary_of(const Report& report, const RecoverOptions& options, cons
   const std::string topics =
       fmt::format("{} topic{}", recovery.topics.size(), recovery.topics.size() == 1 ? "" : "s");
   const std::string back =
-      options.dry_run ? "would come back: " + topics
-                      : fmt::format("back: {} with {}{} record{}", topics, all.is_exact ? "" : "up to ",
+      options.dry_run ? "would be restored: " + topics
+                      : fmt::format("restored: {} with {}{} record{}", topics, all.is_exact ? "" : "up to ",
                                     all.count, all.count == 1 ? "" : "s");
   const bool has_copies = std::ranges::any_of(recovery.partitions, [](const RecoveredPartition& one) {
     return std::ranges::any_of(one.copies, [](const LaterCopy& copy) { return copy.end.has_value(); });
@@ -124,12 +124,13 @@ std::string summary_of(const Report& report, const RecoverOptions& options, cons
                                        has_sources ? ", unless a link copies it again" : "");
   std::vector<std::string> next;
   if (options.dry_run) next.emplace_back("run the command without --dry-run");
-  if (!options.dry_run && report.failed()) next.emplace_back("deal with the errors above");
+  if (!options.dry_run && report.failed()) next.emplace_back("resolve the errors above");
   if (has_copies)
-    next.push_back(fmt::format(
-        "process the records that only other clusters have (COPIED-BEYOND-THAT), because groups here never "
-        "get them and their copied offsets pass them; 'tributary platform leftovers FILE {}' prints them",
-        options.name));
+    next.push_back(
+        fmt::format("process the records that only other clusters have (COPIED-BEYOND-THAT), because "
+                    "consumer groups in this cluster never receive them and their copied offsets skip them; "
+                    "'tributary platform leftovers FILE {}' prints them",
+                    options.name));
   if (!options.dry_run)
     next.emplace_back("start the consumers and transactional producers, and run 'tributary platform verify'");
   return fmt::format("{}; {}; next: {}", back, lost, fmt::join(next, ", then "));
@@ -147,7 +148,7 @@ Status store_loss_report(Session& session, const LossReport& report) {
     for (const StoredCopy& one : std::exchange(stored.copies, {}))
       if (std::ranges::count(stored.silent, one.cluster) == 0) stored.silent.push_back(one.cluster);
   }
-  return change_records(session, "the report of the losses",
+  return change_records(session, "the data loss report",
                         {{ConfigOperation::kSet, std::string(link::kRecoveredKey), reports::to_text(stored)}})
       .map([](bool) {});
 }

@@ -120,16 +120,16 @@ std::string why_not_running(const AwaitedLink& awaited, const Result<LinkStatus>
     const bool is_at_rest = one.state == "promoted" || one.state == "paused" || one.state == "done";
     if (has_fault || (!is_at_rest && !one.lag))
       return fmt::format("{}-{}: {}", one.topic, one.partition,
-                         one.reason.empty() ? "its source has not answered" : one.reason);
+                         one.reason.empty() ? "its source has not responded" : one.reason);
   }
   return why_about_to_stop(awaited, *link);
 }
 
 std::string way_out(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
   if (!link) return "See 'tributary platform status'";
-  if (link->state == "held") return "It goes on by itself when that cluster is recovered, too";
+  if (link->state == "held") return "It continues automatically once that cluster is also recovered";
   if (link->state == "unreachable")
-    return fmt::format("It goes on by itself when it reaches {}", awaited.from);
+    return fmt::format("It continues automatically once it can reach {}", awaited.from);
   auto is_copy = find_copies_of_target(awaited, *link).value_or(std::map<std::string, bool>{});
   const Metadata there = awaited.source->cluster().metadata(std::nullopt).value_or(Metadata{});
   // The last partition of a topic tells their number.
@@ -145,7 +145,7 @@ std::string way_out(const AwaitedLink& awaited, const Result<LinkStatus>& link) 
       return fmt::format("Run 'tributary topic add-partitions {} -p {}' in {}", one.source_topic,
                          one.source_partition + 1, awaited.from);
   }
-  return fmt::format("It may need your help: see 'tributary link describe {}' in {}", awaited.from,
+  return fmt::format("It may need manual action: see 'tributary link describe {}' in {}", awaited.from,
                      awaited.to);
 }
 
@@ -154,11 +154,11 @@ void note_failovers(Session& session, const AwaitedLink& awaited, const LinkStat
   for (const LinkPartition& one : link.partitions)
     if (one.state == "promoted") topics.insert(one.source_topic);
   if (!topics.empty())
-    session.report.note(fmt::format(
-        "these topics have failed over to {0}: {2}. Their consumers there get the records that {1} has lost, "
-        "so do not process those leftovers. To move the topics back, begin with 'tributary link failback "
-        "{0}' in {1}",
-        awaited.to, awaited.from, fmt::join(topics, ", ")));
+    session.report.note(
+        fmt::format("these topics have failed over to {0}: {2}. Their consumers there get the records that "
+                    "{1} has lost, so do not process those records as leftovers. To fail back, first run "
+                    "'tributary link failback {0}' in {1}",
+                    awaited.to, awaited.from, fmt::join(topics, ", ")));
 }
 
 // A partition either stops before such offsets, or has counted them.
@@ -206,11 +206,11 @@ Result<bool> await_links(Session& session, const RecoverOptions& options,
           why.empty() && link->state == "running" && link->reason.empty() &&
           std::ranges::count(link->partitions, 0, &LinkPartition::lost) == std::ssize(link->partitions);
     if (why.empty() && link->state == "paused") {
-      session.report.note(fmt::format("the {} is paused; 'tributary link resume {}' in {} lets it go on",
+      session.report.note(fmt::format("the {} is paused; to resume it, run 'tributary link resume {}' in {}",
                                       awaited.subject(), awaited.from, awaited.to));
     } else if (why.empty()) {
-      session.report.note(fmt::format("the {} runs{}", awaited.subject(),
-                                      link->state == "degraded" ? ", apart from the mirrors of deleted topics"
+      session.report.note(fmt::format("the {} is running{}", awaited.subject(),
+                                      link->state == "degraded" ? ", except for the mirrors of deleted topics"
                                       : link->partitions.empty() ? ", and copies nothing until a failback"
                                                                  : ""));
     } else {

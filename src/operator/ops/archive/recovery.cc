@@ -88,24 +88,24 @@ Result<LostTopics> find_lost_topics(Session& session, const std::string& cluster
 Status check_lost_id(Session& session, const RecoverOptions& options, const std::string& cluster,
                      bool is_held) {
   if (const auto other = options.others.find(cluster); other != options.others.end())
-    return fail(Errc::kInvalidArgument,
-                fmt::format("{} is the id of {} in the description; --cluster takes an id that {} had before",
-                            cluster, other->second, options.name));
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("{} is the ID of {} in the platform file; --cluster takes an ID that {} had previously",
+                    cluster, other->second, options.name));
   TRIBUTARY_TRY(check_archiving_cluster(session, cluster));
   if (!is_held) return {};
   TRIBUTARY_ASSIGN(const std::string ordered,
                    read_config(session.cluster(), {ConfigResource::Type::kBroker, ""},
                                std::string(link::kOrderedHoldKey)));
   if (cluster == (ordered.empty() ? options.id : ordered)) return {};
-  return fail(
-      Errc::kInvalidArgument,
-      ordered.empty()
-          ? fmt::format("the archive has a lost cluster with the id of {}; leave out --cluster, or take "
-                        "the topics of {} with 'tributary restore --all --cluster'",
-                        options.name, cluster)
-          : fmt::format("a recovery of {0} has begun here; go on with --cluster={0}, or give it up "
-                        "with 'tributary archive resume'",
-                        ordered));
+  return fail(Errc::kInvalidArgument,
+              ordered.empty()
+                  ? fmt::format("the archive has a lost cluster with the same ID as {}; omit --cluster, or "
+                                "restore the topics of {} with 'tributary restore --all --cluster'",
+                                options.name, cluster)
+                  : fmt::format("a recovery of {0} is already in progress in this cluster; continue it with "
+                                "--cluster={0}, or abandon it with 'tributary archive resume'",
+                                ordered));
 }
 
 enum class RecoveryStage {
@@ -129,9 +129,9 @@ Result<RecoveryStage> stage_of(Session& session, const RecoverOptions& options, 
   return fail(
       Errc::kNotFound,
       fmt::format(
-          "{} has nothing to recover: it is not held. If it has started empty, check that its brokers "
-          "have the bucket and the prefix of the lost cluster, or name that one's id with --cluster. "
-          "After 'archive resume', only 'tributary restore' brings topics back",
+          "{} has nothing to recover: it is not awaiting recovery. If it started empty, check that its "
+          "brokers use the bucket and the prefix of the lost cluster, or specify the lost cluster's ID with "
+          "--cluster. After 'archive resume', only 'tributary restore' can restore topics",
           options.name));
 }
 
@@ -162,11 +162,10 @@ Status report_early_copies(Session& session, const LostTopics& topics, const Cop
     if (topic == nullptr || topic->id.to_string() != one.source_id || one.copy.end <= 0 ||
         std::ranges::none_of(topics.to_restore, is_it) || std::ranges::any_of(topics.restored, is_it))
       continue;
-    session.report.failure(
-        fmt::format("{} partition {}", one.source.first, one.source.second),
-        fmt::format("{}/{} has already copied the first {} offsets that were written since the loss, and "
-                    "gets those records a second time",
-                    one.copy.cluster, one.copy.topic, *one.copy.end));
+    session.report.failure(fmt::format("{} partition {}", one.source.first, one.source.second),
+                           fmt::format("{}/{} has already copied the first {} offsets that were written "
+                                       "since the loss, and will receive those records a second time",
+                                       one.copy.cluster, one.copy.topic, *one.copy.end));
   }
   return {};
 }
@@ -201,10 +200,14 @@ Result<LossReport> recall_losses(Session& session, const RecoverOptions& options
 }
 
 Status hold_cluster(Session& session, const RecoverOptions& options, const std::string& lost) {
-  if (options.dry_run) return session.report.note("the cluster would be held during the recovery"), Status{};
+  if (options.dry_run)
+    return session.report.note(
+               "the cluster would be marked as awaiting recovery until the recovery finishes"),
+           Status{};
   TRIBUTARY_ASSIGN(const bool is_ordered, begin_hold(session, lost));
   return is_ordered ? Status{}
-                    : fail(Errc::kBusy, "nothing is recovered, because the cluster cannot be held");
+                    : fail(Errc::kBusy,
+                           "nothing is recovered, because the cluster cannot be marked as awaiting recovery");
 }
 
 }  // namespace
@@ -234,10 +237,9 @@ Json to_json(const Recovery& recovery) {
 Result<Recovery> recover(Session& session, const RecoverOptions& options) {
   TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
   if (here.cluster_id != options.id)
-    return fail(Errc::kExists,
-                fmt::format("the cluster at the address of {} has the id {}, but the description "
-                            "says {}; deploy the rendered files",
-                            options.name, here.cluster_id, options.id));
+    return fail(Errc::kExists, fmt::format("the cluster at the address of {} has ID {}, but the platform "
+                                           "file specifies {}; deploy the rendered files",
+                                           options.name, here.cluster_id, options.id));
   ArchiveSource source{.cluster = options.cluster.empty() ? options.id : options.cluster,
                        .names_namesakes = false};
   TRIBUTARY_TRY(check_brokers_take_orders(session));
@@ -253,7 +255,7 @@ Result<Recovery> recover(Session& session, const RecoverOptions& options) {
   RestoreOptions all;
   all.all = all.wait = all.is_recovery = true;
   all.dry_run = options.dry_run;
-  if (is_done) session.report.note("an earlier command has restored this cluster");
+  if (is_done) session.report.note("this cluster was already restored by an earlier command");
   TRIBUTARY_ASSIGN(recovery.topics, is_done
                                         ? recall_restores(session, source, topics.restored)
                                         : restore_chosen(session, all, source, topics.to_restore, is_held));

@@ -77,15 +77,16 @@ std::string way_out(Session& session, const std::string& topic) {
 std::string obstacle_of(Session& session, const OrdersNow& now, const std::vector<LinkStatus>& links,
                         const RestoreOrder& order) {
   if (!now.is_ordered(order.into))
-    return "its restore was cancelled; delete the topic if it exists, and repeat the command";
+    return "its restore was canceled; delete the topic if it exists, and repeat the command";
   for (const LinkStatus& link : links) {
     const auto fault = std::ranges::find(link.topics, order.into, &LinkTopic::name);
     if (link.name == link::kArchiveLink && fault != link.topics.end())
-      return fmt::format("its producers still wait; {}. {}", fault->reason, way_out(session, order.into));
+      return fmt::format("its producers are still blocked; {}. {}", fault->reason,
+                         way_out(session, order.into));
   }
   const RestoreProgress progress = progress_of(links, {&order, 1});
   return progress.is_stuck
-             ? progress.text + ". Put the object back, or delete it to go on without its records"
+             ? progress.text + ". Put the object back, or delete it to continue without its records"
              : "";
 }
 
@@ -93,7 +94,7 @@ std::string describe_wait(const std::vector<LinkStatus>& links, std::span<const 
                           size_t open) {
   const auto archive = std::ranges::find(links, link::kArchiveLink, &LinkStatus::name);
   const bool has_step = archive != links.end() && !archive->notes.empty();
-  return fmt::format("{} of {} topics are open; {}", open, orders.size(),
+  return fmt::format("{} of {} topics are writable; {}", open, orders.size(),
                      has_step ? archive->notes.front().name + ": " + archive->notes.front().reason
                               : progress_of(links, orders).text);
 }
@@ -105,11 +106,9 @@ Status check_brokers_take_orders(Session& session) {
   TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, reports::kLastState.key({"none"})));
   const auto old = std::ranges::find(answers, reports::kUnknownQuestion, &ArchiveAnswer::fault);
   if (old == answers.end()) return {};
-  return fail(
-      Errc::kUnsupported,
-      fmt::format("broker {} is too old for this tool's recovery; upgrade the brokers, or use the tool "
-                  "of their version",
-                  old->broker));
+  return fail(Errc::kUnsupported, fmt::format("broker {} is too old for recovery with this version of the "
+                                              "CLI; upgrade the brokers, or use the CLI of their version",
+                                              old->broker));
 }
 
 Result<std::set<std::string>> find_closed(Session& session, const std::vector<std::string>& topics) {
@@ -175,16 +174,16 @@ Status settle_kept_records(Session& session, bool links_have_all) {
     const std::string aside = link::aside_of(topic.name);
     if (kept == now.settings.end() || now.topics.find(aside) == nullptr) continue;
     if (kept->second != link::kKeptOfLinks) {
-      session.report.failure(topic.name,
-                             fmt::format("it is a mirror again, so what clients had written to it "
-                                         "stays in {}. Save those records, and delete that topic",
-                                         aside));
+      session.report.failure(
+          topic.name, fmt::format("the topic is a mirror again, so the records that clients had written to "
+                                  "it remain in {}. Save those records, and delete that topic",
+                                  aside));
     } else if (links_have_all) {
       TRIBUTARY_TRY(topic_delete(session, {.topics = {{aside}}, .if_exists = true}));
     } else {
       session.report.note(fmt::format(
-          "{}: what links had copied before the restore stays in {}, because their sources may "
-          "no longer have it. Delete that topic when 'tributary platform verify' finds nothing missing",
+          "{}: the records that links had copied before the restore remain in {}, because their sources may "
+          "no longer have them. Delete that topic when 'tributary platform verify' finds nothing missing",
           topic.name, aside));
     }
   }

@@ -15,7 +15,8 @@ constexpr std::chrono::seconds kProgressEvery{5};
 std::string progress_of(const Result<std::vector<LinkStatus>>& links, const std::string& name) {
   if (!links) return links.error().message;
   const auto link = std::ranges::find(*links, name, &LinkStatus::name);
-  if (link == links->end()) return fmt::format("the brokers do not know link {}, or not yet", name);
+  if (link == links->end())
+    return fmt::format("the brokers do not know link {}, or have not loaded it yet", name);
   if (link->state == "running")
     return "offsets left to read: " + (link->lag() ? std::to_string(*link->lag()) : "unknown");
   return fmt::format(
@@ -38,7 +39,8 @@ void note_waits(Session& session, const Metadata& topic, const LinkStatus& link)
     if (end > at->second.offset) note_open_transaction(session.report, at->first, at->second.offset);
     if (end == at->second.offset)
       session.report.note(
-          fmt::format("partition {} has lost its offsets from {} on; to give them up, run 'link delete {}'",
+          fmt::format("partition {} has lost its records from offset {} onward; to stop waiting for them, "
+                      "run 'link delete {}'",
                       one.source_partition, end, link.name));
   }
 }
@@ -55,10 +57,10 @@ Status check_dead_end(const LinkStatus& link, const OffsetList& archive) {
   for (const LinkPartition& one : link.partitions) {
     const auto source = archive.find({one.source_topic, one.source_partition});
     if (one.state == "failed") {
-      outcome =
-          fail(Errc::kUnsupported, fmt::format("partition {} is not copied to its end: {}. Remove the cause, "
-                                               "then 'link pause' and 'link resume' continue the replay",
-                                               one.source_partition, one.reason));
+      outcome = fail(Errc::kUnsupported,
+                     fmt::format("partition {} was not copied completely: {}. Fix the cause, then run 'link "
+                                 "pause' and 'link resume' to continue the replay",
+                                 one.source_partition, one.reason));
     } else if (one.state == "stalled" && source != archive.end() && source->second.notes.is_damaged) {
       outcome = fail(Errc::kCorruption, source->second.notes.fault +
                                             ". The replay continues when you have put the object back, or "
@@ -119,7 +121,8 @@ Status finish_replay(Session& session, ReplayPlan& plan) {
   } else if (plan.is_complete) {
     session.report.note("all records are copied");
   } else {
-    session.report.note("the records of these offsets are copied; the archive may have more of the span");
+    session.report.note(
+        "the records at these offsets are copied; the archive may have more records in the time range");
   }
   TRIBUTARY_TRY(change_records(session, link.name, removal_of(link)));
   return {};
@@ -132,7 +135,7 @@ Status await_replay(Session& session, ReplayPlan plan) {
   const Status finished = finish_replay(session, plan);
   if (!finished)
     session.report.close_with(
-        fmt::format("link {0} stays; 'link describe {0}' shows its progress", *plan.link));
+        fmt::format("link {0} is kept; 'link describe {0}' shows its progress", *plan.link));
   return finished;
 }
 

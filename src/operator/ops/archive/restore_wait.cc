@@ -64,8 +64,9 @@ RestoreProgress progress_of(const std::vector<LinkStatus>& links, std::span<cons
       if (has_fault || reason.empty()) reason = one.reason;
     }
   }
-  if (reported == 0) return {"waiting for the partitions' leaders"};
-  if (copying == 0 && reported == partitions) return {"the copy has ended; the topics become writable next"};
+  if (reported == 0) return {"waiting for the partition leaders"};
+  if (copying == 0 && reported == partitions)
+    return {"the copy has finished; the topics will become writable next"};
   const std::string text = fmt::format("restoring {} of {} partitions{}{}", copying, partitions,
                                        left > 0 ? fmt::format(", offsets left: {}", left) : "",
                                        reason.empty() ? "" : "; " + reason);
@@ -89,19 +90,18 @@ Status wait_until_restored(Session& session, std::span<const RestoreOrder> order
       session.report.close_with("");
       return fail(
           Errc::kNotFound,
-          fmt::format(
-              "the restore of {} was cancelled; delete the topic if it exists, and repeat the command",
-              waiting->into));
+          fmt::format("the restore of {} was canceled; delete the topic if it exists, and repeat the command",
+                      waiting->into));
     }
     const auto links = read_links(session);
     if (!links && is_final(links.error())) return tl::unexpected<Error>(links.error());
     progress = links ? progress_of(*links, orders) : RestoreProgress{links.error().message};
     if (progress.is_stuck)
       return fail(Errc::kCorruption,
-                  progress.text + ". Put the object back, or delete it to go on without its records");
+                  progress.text + ". Put the object back, or delete it to continue without its records");
     notes.say(progress.text);
   } while (Cluster::pause(end));
-  return fail(Errc::kBusy, "the restore has not ended in time: " + progress.text);
+  return fail(Errc::kBusy, "the restore did not finish in time: " + progress.text);
 }
 
 Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order) {
@@ -125,10 +125,9 @@ Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order) {
     const auto index = static_cast<size_t>(id.second);
     const Offset planned = index < order.archived.ends.size() ? order.archived.ends[index] : 0;
     if (end.offset < planned && !order.archived.gaps.contains(id.second))
-      session.report.failure(
-          fmt::format("{}-{}", id.first, id.second),
-          fmt::format("the restore has ended at offset {} instead of {}; see 'archive status'", end.offset,
-                      planned));
+      session.report.failure(fmt::format("{}-{}", id.first, id.second),
+                             fmt::format("the restore ended at offset {} instead of {}; see 'archive status'",
+                                         end.offset, planned));
     report_aborted(session.report, id, end.notes);
     records.last_commit_ms = std::max(records.last_commit_ms, end.notes.last_commit_ms);
     records.transactions_in_doubt += std::ssize(end.notes.in_doubt);

@@ -54,9 +54,9 @@ Status restore_configs(Session& session, const std::vector<ConfigChange>& change
       TRIBUTARY_TRY(set_for_all(session, change, commitment));
     } else {
       session.report.note(
-          fmt::format("{}={} is not restored, because this cluster has {}; 'tributary config set "
-                      "--broker-defaults' sets it",
-                      change.name, change.value, own ? "its own value" : "topics already"));
+          fmt::format("{}={} is not restored, because this cluster has {}; to set it, use 'tributary config "
+                      "set --broker-defaults'",
+                      change.name, change.value, own ? "its own value" : "existing topics"));
     }
   }
   return {};
@@ -71,10 +71,10 @@ Status restore_settings(Session& session, const RestoreOptions& options, const s
   if (!items) {
     TRIBUTARY_ASSIGN(const bool enforces, enforces_rules(session));
     if (enforces)
-      return fail(Errc::kBusy, fmt::format("no topic is restored, because the access rules cannot be read: "
-                                           "{}; to do without them, name the topics",
+      return fail(Errc::kBusy, fmt::format("no topic is restored, because the ACLs cannot be read: {}; to "
+                                           "restore without ACLs, specify the topics by name",
                                            items.error().message));
-    session.report.failure("the settings of the brokers are not restored, so check the topics' retention",
+    session.report.failure("the broker settings are not restored, so check the topics' retention",
                            items.error().message);
     return {};
   }

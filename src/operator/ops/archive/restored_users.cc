@@ -96,7 +96,7 @@ std::map<std::string, QuotaEntry> entries_of(Session& session, const Items& quot
     const auto entity = quota.find("entity"), value = quota.find("value");
     if (entity == quota.end() || !entity->is_object() || value == quota.end() || !value->is_number()) {
       session.report.failure(json_text(quota),
-                             "this archived quota is damaged; set it again with kafka-configs.sh");
+                             "this archived quota is corrupt; set it again with kafka-configs.sh");
       continue;
     }
     QuotaEntry entry;
@@ -136,9 +136,8 @@ Status restore_users_and_quotas(Session& session, const RestoreOptions& options,
   TRIBUTARY_ASSIGN(const bool keeps_them, session.cluster().serves(wire::ApiKey::kAlterUserScramCredentials));
   if (!keeps_them) {
     session.report.note(
-        fmt::format("users and quotas are not restored, because a single broker keeps none before version "
-                    "0.2.0; 'tributary "
-                    "archive settings --cluster {}' shows them",
+        fmt::format("users and quotas are not restored, because a single broker does not store them before "
+                    "version 0.2.0; 'tributary archive settings --cluster {}' shows them",
                     cluster));
     return {};
   }
@@ -152,7 +151,7 @@ Status restore_users_and_quotas(Session& session, const RestoreOptions& options,
                    dry_run ? Result<size_t>(users.size()) : add_users(session, cluster, users));
   TRIBUTARY_ASSIGN(const size_t entities, add_quotas(session, quotas, options));
   if (options.is_recovery && credentials + entities == 0) return {};
-  session.report.note(fmt::format("{} {} credentials of users and {} quotas",
+  session.report.note(fmt::format("{} {} user credentials and {} quotas",
                                   dry_run ? "would restore" : "restored", credentials, entities));
   return {};
 }
@@ -162,19 +161,19 @@ Status restore_users_and_quotas(Session& session, const RestoreOptions& options,
 void save_access_rules(Session& session, const RestoreOptions& options, const std::string& cluster,
                        const Items& rules) {
   const std::string what = fmt::format(
-      "these brokers do not enforce access rules, so the topics are open to everybody; the {} rules of the "
-      "lost cluster",
+      "these brokers do not enforce ACLs, so the topics are open to everybody; the {} ACLs of the lost "
+      "cluster",
       rules.size());
   if (options.acl_file.empty())
     return session.report.note(
-        fmt::format("{} are in 'tributary archive settings --cluster {}'", what, cluster));
+        fmt::format("{} are listed by 'tributary archive settings --cluster {}'", what, cluster));
   if (options.dry_run)
     return session.report.note(fmt::format("{} would be saved in {}", what, options.acl_file));
   const Status saved = options.save_file(options.acl_file, json_text(Json(rules), 2) + "\n");
   if (saved) return session.report.note(fmt::format("{} are saved in {}", what, options.acl_file));
   session.report.failure(
       options.acl_file,
-      fmt::format("cannot save the access rules: {}; 'tributary archive settings --cluster {}' shows them",
+      fmt::format("cannot save the ACLs: {}; 'tributary archive settings --cluster {}' shows them",
                   saved.error().message, cluster));
 }
 
@@ -188,11 +187,12 @@ Status restore_access_rules(Session& session, const RestoreOptions& options, con
   const auto created = options.dry_run ? Result<AccessRules>(rules) : create_rules(session, rules);
   if (!created && created.error().code == Errc::kCancelled) return tl::unexpected(created.error());
   if (!created || created->size() < rules.size())
-    return fail(Errc::kBusy, fmt::format("no topic is restored, because the access rules cannot be: {}",
-                                         created ? "see above; to do without them, name the topics"
-                                                 : created.error().message));
+    return fail(Errc::kBusy,
+                fmt::format("no topic is restored, because the ACLs cannot be restored: {}",
+                            created ? "see above; to restore without ACLs, specify the topics by name"
+                                    : created.error().message));
   session.report.note(
-      fmt::format("{} {} access rules", options.dry_run ? "would restore" : "restored", rules.size()));
+      fmt::format("{} {} ACLs", options.dry_run ? "would restore" : "restored", rules.size()));
   return {};
 }
 

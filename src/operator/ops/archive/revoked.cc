@@ -32,11 +32,11 @@ class Revoker {
     for (const std::string& topic : state_.deleted_topics) TRIBUTARY_TRY(revoke_topic(topic));
     if (found_.empty()) return {};
     const std::string_view what =
-        !state_.is_whole()
-            ? "the lost cluster lacked these declarations, which exist now. Delete those that you "
-              "had deleted there"
-        : deletes_ ? "these declarations had been deleted in the lost cluster, and are deleted again"
-                   : "these declarations had been deleted in the lost cluster, and would be deleted again";
+        !state_.is_whole() ? "these declared resources exist now, but did not exist in the lost cluster. "
+                             "Delete any that you had deleted there"
+        : deletes_
+            ? "these declared resources had been deleted in the lost cluster, and are deleted again"
+            : "these declared resources had been deleted in the lost cluster, and would be deleted again";
     session_.report.note(fmt::format("{}: {}", what, fmt::join(found_, "; ")));
     return {};
   }

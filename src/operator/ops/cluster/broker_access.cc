@@ -42,7 +42,7 @@ Status ask_for_access(Cluster& cluster, OpenUses uses, BrokerAccess& broker) {
                    }));
   for (const auto& result : answer->results) {
     if (result.error_code == wire::ErrorCode::kClusterAuthorizationFailed)
-      return fail(Errc::kDenied, "this login lacks DESCRIBE_CONFIGS on the cluster");
+      return fail(Errc::kDenied, "this principal lacks DESCRIBE_CONFIGS on the cluster");
     if (result.error_code != wire::ErrorCode::kNone)
       return fail(Errc::kBusy, describe(result.error_code, result.error_message.value_or("")));
     for (const auto& entry : result.configs) take_access_entry(entry.name, entry.value.value_or(""), broker);
@@ -58,13 +58,14 @@ Result<std::vector<BrokerAccess>> read_broker_access(Cluster& cluster, OpenUses 
   std::vector<std::future<BrokerAccess>> asked;
   asked.reserve(registered.size());
   for (const RegisteredBroker& one : registered) {
-    asked.push_back(std::async(std::launch::async, [&one, uses,
-                                                    own = cluster.with_timeout(kAccessTimeout)]() mutable {
-      BrokerAccess broker{one.id, one.alive};
-      const Status told = one.alive ? ask_for_access(own, uses, broker) : fail(Errc::kIo, "it does not run");
-      if (!told) broker.fault = told.error();
-      return broker;
-    }));
+    asked.push_back(
+        std::async(std::launch::async, [&one, uses, own = cluster.with_timeout(kAccessTimeout)]() mutable {
+          BrokerAccess broker{one.id, one.alive};
+          const Status told =
+              one.alive ? ask_for_access(own, uses, broker) : fail(Errc::kIo, "it is not running");
+          if (!told) broker.fault = told.error();
+          return broker;
+        }));
   }
   std::vector<BrokerAccess> brokers;
   for (auto& answer : asked) {

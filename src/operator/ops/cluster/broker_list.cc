@@ -46,9 +46,10 @@ Result<std::vector<ListedBroker>> broker_list(Session& session, const BrokerList
   std::map<int32_t, std::string> silent;
   TRIBUTARY_ASSIGN(const auto drained, drained_brokers(cluster, metadata, &silent));
   for (const auto& [broker, reason] : silent)
-    session.report.footnote(fmt::format(
-        "broker {} does not answer; it counts as running until an active controller misses it ({})", broker,
-        reason));
+    session.report.footnote(
+        fmt::format("broker {} does not respond; it is listed as running until an active controller notices "
+                    "that it is down ({})",
+                    broker, reason));
   auto loads = loads_of(metadata);
   std::vector<ListedBroker> list;
   list.reserve(brokers.size());

@@ -39,7 +39,7 @@ Result<LogMove> broker_move_log(Session& session, const BrokerMoveLogOptions& op
                    session.cluster().ask<wire::AlterReplicaLogDirsResponse>(options.broker, request));
   if (answer->results.empty() || answer->results.front().partitions.empty())
     return fail(Errc::kCorruption,
-                fmt::format("broker {} did not answer for this partition", options.broker));
+                fmt::format("broker {} returned no result for this partition", options.broker));
   const wire::ErrorCode error = answer->results.front().partitions.front().error_code;
   const std::string name = fmt::format("{}-{}", options.topic, options.partition);
   const std::string advice = fmt::format("see: tributary broker logs {}", options.broker);
@@ -47,7 +47,7 @@ Result<LogMove> broker_move_log(Session& session, const BrokerMoveLogOptions& op
   if (error != wire::ErrorCode::kNone) {
     session.report.failure(name, error, advice);
   } else {
-    session.report.note(fmt::format("the move of {} to {} has begun; {}", name, options.log_dir, advice));
+    session.report.note(fmt::format("the move of {} to {} has started; {}", name, options.log_dir, advice));
   }
   return LogMove{{options.topic, options.partition}, error};
 }

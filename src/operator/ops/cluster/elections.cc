@@ -60,17 +60,15 @@ std::vector<Problem> explain_missing_leaders(const ElectionPreviews& previews) {
                                   : fmt::format("{} and {} more have", first, partitions.size() - 1);
     const std::string cause =
         brokers.empty()
-            ? "no leader, because the disk with the last records is full, has failed or was replaced. Make "
-              "room, or bring that disk "
-              "back"
+            ? "no leader, because the disk with the last records is full, has failed or was replaced. Free "
+              "up space, or restore that disk"
             : fmt::format("no leader, because broker {} may have records that the others lack. Start it",
                           fmt::join(brokers, " or "));
-    problems.push_back(
-        {kWholeCluster, "no_leader", Severity::kUnhealthy,
-         fmt::format("{} {}; if it is lost, see what is left with: tributary topic elect --all "
-                     "--unclean --dry-run",
-                     which, cause),
-         first});
+    problems.push_back({kWholeCluster, "no_leader", Severity::kUnhealthy,
+                        fmt::format("{} {}; if it is lost, check what the other replicas have with: "
+                                    "tributary topic elect --all --unclean --dry-run",
+                                    which, cause),
+                        first});
   }
   return problems;
 }

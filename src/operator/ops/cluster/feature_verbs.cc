@@ -20,13 +20,13 @@ struct KnownFeature {
   std::string_view after_downgrade = {};
 };
 constexpr KnownFeature kKnownFeatures[] = {
-    {"eligible.leader.replicas.version", "safe leaders from outside the ISR"},
+    {"eligible.leader.replicas.version", "eligible leader replicas (safe leaders outside the ISR)"},
     {"group.version", "group.protocol=consumer", 1, "clients with group.protocol=consumer fail at level 0"},
-    {"kraft.version", "voters that change"},
-    {"metadata.version", "format of the metadata"},
+    {"kraft.version", "dynamic controller quorum"},
+    {"metadata.version", "metadata format"},
     {"share.version", "share groups", 1, "share consumers fail at level 0"},
     {"streams.version", "group.protocol=streams", 1, "clients with group.protocol=streams fail at level 0"},
-    {"transaction.version", "an epoch for each transaction", 2,
+    {"transaction.version", "a new producer epoch for each transaction", 2,
      "below level 2, transactions use the old protocol"},
 };
 
@@ -107,7 +107,7 @@ void name_old_brokers(Session& session, const Metadata& metadata, const FeatureL
           fmt::format("broker {} at {} is too old for{}", broker.id, broker.address.to_string(), lacking));
   }
   session.report.close_with(
-      "nothing has changed. All brokers and voters must support a level, also those that are down");
+      "nothing has changed. All brokers and voters must support a level, including those that are down");
 }
 
 Status check_no_group_fails(Cluster& cluster, const Metadata& metadata, const FeatureLevels& levels) {
@@ -140,7 +140,7 @@ Status wait_for_levels(Cluster& cluster, int32_t broker, const FeatureLevels& le
     const auto has = [&](const auto& one) { return feature_in(features, one.first).finalized == one.second; };
     if (std::ranges::all_of(levels, has)) return {};
   } while (Cluster::pause(end));
-  return fail(Errc::kBusy, "it still has the old ones");
+  return fail(Errc::kBusy, "it still reports the old levels");
 }
 
 void tell_consequences(Report& report, const FeatureLevels& levels, const std::vector<Feature>& before) {
@@ -155,11 +155,11 @@ void tell_consequences(Report& report, const FeatureLevels& levels, const std::v
   }
   if (way_back.empty()) return;
   report.footnote(
-      "older versions do not start with these levels. To lower them again: tributary feature downgrade" +
+      "older versions cannot start with these levels. To lower them again: tributary feature downgrade" +
       way_back);
   report.footnote(
-      "that does not roll back what clients have used meanwhile: older versions serve neither transactional "
-      "ids nor groups of the new protocols");
+      "a downgrade does not undo what clients have used in the meantime: older versions cannot serve "
+      "transactional IDs or groups that have used the new protocols");
 }
 
 }  // namespace
@@ -194,7 +194,7 @@ Result<std::vector<ListedFeature>> feature_list(Session& session, const FeatureL
   TRIBUTARY_ASSIGN(const FeatureLevels missing, wanted_levels({}, features));
   if (!missing.empty())
     session.report.footnote(
-        "to turn on the new protocols of groups and transactions: tributary feature upgrade");
+        "to enable the new group and transaction protocols, run: tributary feature upgrade");
   return listed;
 }
 
@@ -204,7 +204,7 @@ Result<FeatureChange> feature_change(Session& session, const FeatureChangeOption
   TRIBUTARY_ASSIGN(const FeatureLevels levels, wanted_levels(options.levels, before));
   FeatureChange change;
   if (levels.empty()) {
-    session.report.footnote("the new protocols of groups and transactions are on already");
+    session.report.footnote("the new group and transaction protocols are already enabled");
     return change;
   }
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::vector<std::string>{}));
@@ -251,7 +251,7 @@ Result<std::vector<FeatureSetting>> cluster_set_feature(Session& session,
   if (outcome.error != wire::ErrorCode::kNone) {
     session.report.failure(options.name, outcome.error, outcome.message);
   } else {
-    session.report.footnote(fmt::format("{} is {} now", options.name, options.level));
+    session.report.footnote(fmt::format("{} is now {}", options.name, options.level));
   }
   return std::vector<FeatureSetting>{{options.name, options.level, outcome.error, outcome.message}};
 }

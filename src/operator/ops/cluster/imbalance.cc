@@ -75,16 +75,16 @@ std::vector<Problem> find_imbalance(Cluster& cluster, const Survey& survey) {
   for (const int32_t id : find_empty_brokers(survey)) {
     problems.push_back(
         {id, "broker_empty", Severity::kWarning,
-         fmt::format("broker {} has no replicas. To give it its share, run: tributary topic reassign --all",
+         fmt::format("broker {} has no replicas. To move replicas to it, run: tributary topic reassign --all",
                      id)});
   }
   for (const RegisteredBroker& broker : survey.brokers) {
     const placement::Space space = space_of(broker.id, survey.log_dirs);
     if (!is_overfull(cluster, survey, broker.id, space)) continue;
-    const std::string_view remedy =
-        survey.brokers.size() == 1
-            ? "Lower the retention, or add a disk"
-            : "If no other broker of its rack has room, add one. Then run: tributary topic reassign --all";
+    const std::string_view remedy = survey.brokers.size() == 1
+                                        ? "Lower the retention, or add a disk"
+                                        : "If no other broker in its rack has free space, add a broker. Then "
+                                          "run: tributary topic reassign --all";
     problems.push_back(
         {broker.id, "broker_overfull", Severity::kWarning,
          fmt::format("the disks of broker {} are {}% full. {}", broker.id, space.percent_used(), remedy)});

@@ -39,7 +39,7 @@ Status check_allowed(const wire::DescribeConfigsResponse& response) {
   for (const auto& result : response.results) {
     if (result.error_code == wire::ErrorCode::kClusterAuthorizationFailed)
       return fail(Errc::kDenied,
-                  describe(result.error_code, "this login lacks DESCRIBE_CONFIGS on the cluster"));
+                  describe(result.error_code, "this principal lacks DESCRIBE_CONFIGS on the cluster"));
   }
   return {};
 }

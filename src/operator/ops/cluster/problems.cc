@@ -18,11 +18,12 @@ void add_voter_problems(const Survey& survey, Problems& problems) {
     if (voter.state != Voter::State::kWorking) {
       problems.push_back({voter.id, "voter_not_working", Severity::kUnhealthy, fault_of(voter, survey)});
     } else if (silent != survey.silent_controllers.end()) {
-      problems.push_back({voter.id, "controller_not_asked", Severity::kWarning,
-                          fmt::format("controller {} votes, but cannot be asked for its problems from here "
-                                      "({}); see its log and its metrics. If its listener needs another "
-                                      "login, give --controller-config",
-                                      voter.id, silent->second)});
+      problems.push_back(
+          {voter.id, "controller_not_asked", Severity::kWarning,
+           fmt::format(
+               "controller {} is a voter, but its health cannot be checked from here ({}); see its log and "
+               "its metrics. If its listener needs different credentials, use --controller-config",
+               voter.id, silent->second)});
     }
   }
 }
@@ -53,13 +54,12 @@ void add_clock_skew(const Survey& survey, Problems& problems) {
   const auto ahead = std::ranges::max_element(clocks, {}, [](auto& one) { return one.second.least_ms; });
   const auto behind = std::ranges::min_element(clocks, {}, [](auto& one) { return one.second.most_ms; });
   if (ahead->second.least_ms <= behind->second.most_ms + kClockToleranceMs) return;
-  problems.push_back(
-      {kWholeCluster, "clock_skew", Severity::kWarning,
-       fmt::format(
-           "the clock of broker {} is at least {} ms ahead of that of broker {}. With more than {} ms, "
-           "a transactional job can skip input after a recovery from the archive. Synchronize the "
-           "clocks, for example with NTP",
-           ahead->first, ahead->second.least_ms - behind->second.most_ms, behind->first, kClockToleranceMs)});
+  problems.push_back({kWholeCluster, "clock_skew", Severity::kWarning,
+                      fmt::format("the clock of broker {} is at least {} ms ahead of that of broker {}. With "
+                                  "more than {} ms, a transactional application can skip input after a "
+                                  "recovery from the archive. Synchronize the clocks, for example with NTP",
+                                  ahead->first, ahead->second.least_ms - behind->second.most_ms,
+                                  behind->first, kClockToleranceMs)});
 }
 
 // The cluster goes on with fewer voters than it should have, as long as one of them may fail.
@@ -73,9 +73,9 @@ void add_missing_voters(const Survey& survey, Problems& problems) {
   problems.push_back(
       {kWholeCluster, "too_few_voters",
        voters < kFewestWithReserve ? Severity::kUnhealthy : Severity::kWarning,
-       fmt::format("the quorum has {} of {} voters. A node with the role controller gets a vote when it has "
-                   "caught up: start one, or restart one that was removed. To stay with fewer, list only "
-                   "these in controller.quorum.bootstrap.servers and restart them",
+       fmt::format("the quorum has {} of {} voters. A node with the controller role becomes a voter when it "
+                   "has caught up: start one, or restart one that was removed. To keep fewer voters, list "
+                   "only those in controller.quorum.bootstrap.servers and restart them",
                    voters, wanted)});
 }
 
@@ -119,19 +119,18 @@ void add_broker_problems(const Survey& survey, Problems& problems) {
     if (!broker.alive && !survey.report_of(broker.id).is_broker.value_or(true)) {
       problems.push_back(
           {broker.id, "broker_offline", Severity::kWarning,
-           fmt::format("node {0} runs without the role broker. Add the role to its process.roles and "
+           fmt::format("node {0} is running without the broker role. Add the role to its process.roles and "
                        "restart it, or run: tributary broker decommission {0}",
                        broker.id)});
     } else if (!broker.alive) {
       problems.push_back({broker.id, "broker_offline", Severity::kWarning,
-                          fmt::format("broker {} does not run, or cannot reach the controllers. {}",
+                          fmt::format("broker {} is not running, or cannot reach the controllers. {}",
                                       broker.id, advice_for_offline(broker, survey, with_replicas))});
     } else if (survey.report_of(broker.id).is_other_node) {
-      problems.push_back(
-          {broker.id, "wrong_address", Severity::kUnhealthy,
-           fmt::format("another broker answers at {}, the address that broker {} advertises. Give each "
-                       "broker its own advertised.listeners, and restart it",
-                       broker.address.to_string(), broker.id)});
+      problems.push_back({broker.id, "wrong_address", Severity::kUnhealthy,
+                          fmt::format("another broker responds at {}, the address that broker {} advertises. "
+                                      "Give each broker its own advertised.listeners, and restart it",
+                                      broker.address.to_string(), broker.id)});
     }
   }
 }
@@ -160,13 +159,13 @@ void add_missing_brokers(const Survey& survey, Problems& problems) {
     // No partition shows yet that brokers are missing.
     problems.push_back(
         {kWholeCluster, "too_few_brokers", Severity::kUnhealthy,
-         fmt::format("default.replication.factor is {}, but only {} broker(s) run. Start the others", factor,
-                     running)});
+         fmt::format("default.replication.factor is {}, but only {} broker(s) are running. Start the others",
+                     factor, running)});
   } else if (brokers - survey.drained.size() < factor) {
     problems.push_back(
         {kWholeCluster, "too_many_drained", Severity::kWarning,
          fmt::format("topics with {} replicas, the default, cannot be created while these brokers are "
-                     "drained: {}. When your work is done, run: tributary broker undrain {}",
+                     "drained: {}. When the maintenance is finished, run: tributary broker undrain {}",
                      factor, join(survey.drained, ","), survey.drained.front())});
   }
 }
@@ -182,18 +181,18 @@ std::string fault_of(const Voter& voter, const Survey& survey) {
                          voter.id);
     case Voter::State::kNewDisk:
       return fmt::format(
-          "node {} runs with a new disk, which has no vote yet. It gets the vote when it has caught up; "
-          "do not stop another controller until then",
+          "node {} is running with a new disk, so it is not a voter yet. It becomes a voter when it has "
+          "caught up; do not stop another controller until then",
           voter.id);
     case Voter::State::kNoRole:
       return fmt::format(
-          "voter {0} runs without the role controller, so it does not vote. Add the role to its "
+          "voter {0} is running without the controller role, so it does not vote. Add the role to its "
           "process.roles and restart it, or run: tributary quorum remove {0}",
           voter.id);
     case Voter::State::kSilent:
       return fmt::format(
-          "voter {0}{1} does not fetch the metadata log. Start it; if it is gone for good, run: tributary "
-          "quorum remove {0}",
+          "voter {0}{1} is not fetching the metadata log. Start it; if it is permanently lost, run: "
+          "tributary quorum remove {0}",
           voter.id,
           survey.find_broker(voter.id) == nullptr ? ", which is not a broker in this cluster," : "");
   }
@@ -213,8 +212,8 @@ std::string find_cause(const Survey& survey, const std::vector<Problem>& problem
     if (is_silent && is_missed && !survey.reports.contains(broker.id)) down.push_back(broker.id);
   }
   if (down.empty()) return "";
-  return down.size() == 1 ? fmt::format("broker {} does not answer", down.front())
-                          : fmt::format("the brokers {} do not answer", join(down, ","));
+  return down.size() == 1 ? fmt::format("broker {} does not respond", down.front())
+                          : fmt::format("the brokers {} do not respond", join(down, ","));
 }
 
 std::vector<Problem> explain_cuts(const std::vector<NetworkCut>& cuts) {
@@ -227,7 +226,7 @@ std::vector<Problem> explain_cuts(const std::vector<NetworkCut>& cuts) {
          fmt::format("node {} cannot connect to {} {} at {}{}", cut.from,
                      cut.to_controller ? "controller" : "broker", cut.to, cut.address,
                      cut.cause.empty() ? ". Check the network between them in both directions"
-                                       : fmt::format(" ({}). See the logs of both", cut.cause)),
+                                       : fmt::format(" ({}). See the logs of both nodes", cut.cause)),
          cut.address});
   }
   return problems;

@@ -55,8 +55,8 @@ void note_missing_leader(Report& report, const Quorum& quorum) {
   report.note(
       !cause.empty()
           ? cause
-          : "there is no active controller that this broker can reach: start the voters that are silent; if "
-            "they run, check this broker's network, or ask another broker with -X");
+          : "there is no active controller that this broker can reach: start the unresponsive voters; if "
+            "they are running, check this broker's network, or query another broker with -X");
 }
 
 // The leader lists a voter that runs as a mere broker once more, as an observer without a directory.
@@ -67,7 +67,7 @@ void note_false_voters(Report& report, const Quorum& quorum) {
     if (voter == voters.end() || voter->last_fetch_timestamp >= node.last_fetch_timestamp) continue;
     if (!node.replica_directory_id.is_zero()) continue;
     report.note(
-        fmt::format("node {0} cannot vote, because it runs without the role controller; set "
+        fmt::format("node {0} cannot vote, because it is running without the controller role; set "
                     "process.roles=broker,controller, or run: tributary quorum remove {0}",
                     node.replica_id));
   }
@@ -93,7 +93,7 @@ Result<VoterChange> change_voters(Session& session, const Request& request, std:
 // The requests that change voters have no dry run, so these two foresee what the controller would answer.
 VoterChange foresee_addition(const Quorum& quorum, int32_t node) {
   if (std::ranges::count(quorum.log().current_voters, node, &Replica::replica_id) == 0) return {node, {}, {}};
-  return {node, wire::ErrorCode::kDuplicateVoter, "a voter with this id exists; remove it first"};
+  return {node, wire::ErrorCode::kDuplicateVoter, "a voter with this ID exists; remove it first"};
 }
 
 Result<VoterChange> foresee_removal(Cluster& cluster, const Quorum& quorum, int32_t node, Uuid directory) {
@@ -102,20 +102,19 @@ Result<VoterChange> foresee_removal(Cluster& cluster, const Quorum& quorum, int3
     return voter.replica_id == node && voter.replica_directory_id == directory;
   };
   if (std::ranges::none_of(voters, is_meant))
-    return VoterChange{node, wire::ErrorCode::kVoterNotFound, "no voter has this id and directory id"};
+    return VoterChange{node, wire::ErrorCode::kVoterNotFound, "no voter has this ID and directory ID"};
   if (directory.is_zero())
     return VoterChange{node, wire::ErrorCode::kUnsupportedVersion,
-                       "the voters are fixed; upgrade kraft.version to 1 first"};
+                       "the quorum is static; upgrade kraft.version to 1 first"};
   if (voters.size() == 1)
     return VoterChange{node, wire::ErrorCode::kInvalidRequest, "the last voter cannot be removed"};
   TRIBUTARY_ASSIGN(const Survey survey, take_survey(cluster));
   const bool keeps_a_vote = std::ranges::count(voters, node, &Replica::replica_id) > 1;
   if (has_majority_without(survey, keeps_a_vote ? -1 : node, voters.size() - 1))
     return VoterChange{node, {}, {}};
-  return VoterChange{
-      node, wire::ErrorCode::kInvalidRequest,
-      "too few of the other voters run to go on without this one; start them, or first remove those "
-      "that are lost"};
+  return VoterChange{node, wire::ErrorCode::kInvalidRequest,
+                     "too few of the other voters are running to keep a majority without this one; start "
+                     "them, or first remove those that are lost"};
 }
 
 // `broker decommission` takes the vote, and scripts may remove the voter after it. A mistyped id is an error.
@@ -143,7 +142,7 @@ Result<Uuid> directory_of_voter(const std::vector<Replica>& voters, const Quorum
   if (!options.directory_id.empty()) {
     const auto given = Uuid::parse(options.directory_id);
     if (!given)
-      return fail(Errc::kInvalidArgument, fmt::format("'{}' is not a directory id", options.directory_id));
+      return fail(Errc::kInvalidArgument, fmt::format("'{}' is not a directory ID", options.directory_id));
     return *given;
   }
   const auto found = std::ranges::find(voters, options.node, &Replica::replica_id);
@@ -207,7 +206,7 @@ Result<VoterChange> quorum_add(Session& session, const QuorumAddOptions& options
   if (options.dry_run) {
     return report_change(
         session, foresee_addition(quorum, options.node),
-        fmt::format("would become a voter, if it answers as a controller at {}", options.address));
+        fmt::format("would become a voter, if it responds as a controller at {}", options.address));
   }
   wire::AddRaftVoterRequest request;
   request.cluster_id = std::nullopt;
@@ -216,13 +215,13 @@ Result<VoterChange> quorum_add(Session& session, const QuorumAddOptions& options
   request.voter_directory_id = node->replica_directory_id;
   request.listeners.push_back(
       {nodes.front().listeners.front().name, addresses.front().host, addresses.front().port, {}});
-  return change_voters<wire::AddRaftVoterResponse>(session, request, "is a voter now");
+  return change_voters<wire::AddRaftVoterResponse>(session, request, "is now a voter");
 }
 
 Result<VoterChange> quorum_remove(Session& session, const QuorumRemoveOptions& options) {
   TRIBUTARY_ASSIGN(const Quorum quorum, ask_active_quorum(session.cluster()));
   if (options.directory_id.empty() && has_no_vote_already(session.cluster(), quorum, options.node)) {
-    return report_change(session, {options.node, {}, {}}, "has no vote; nothing was changed");
+    return report_change(session, {options.node, {}, {}}, "is not a voter; nothing was changed");
   }
   wire::RemoveRaftVoterRequest request;
   request.cluster_id = std::nullopt;
@@ -232,9 +231,9 @@ Result<VoterChange> quorum_remove(Session& session, const QuorumRemoveOptions& o
     return change_voters<wire::RemoveRaftVoterResponse>(session, request, "is no longer a voter");
   TRIBUTARY_ASSIGN(VoterChange foreseen,
                    foresee_removal(session.cluster(), quorum, options.node, request.voter_directory_id));
-  return report_change(
-      session, std::move(foreseen),
-      fmt::format("would lose its vote, which leaves {} voter(s)", quorum.log().current_voters.size() - 1));
+  return report_change(session, std::move(foreseen),
+                       fmt::format("would be removed from the quorum, which leaves {} voter(s)",
+                                   quorum.log().current_voters.size() - 1));
 }
 
 }  // namespace tributary::ops

@@ -74,7 +74,7 @@ void check_replicas(const Survey& survey, int32_t node, StopCheck& check) {
                                         what, first->topic, first->partition));
   };
   add(PartitionState::kLeaderless, "have no leader");
-  add(PartitionState::kUnderMinIsr, "refuse writes with acks=all");
+  add(PartitionState::kUnderMinIsr, "reject writes with acks=all");
   if (doubted.empty()) return;
   check.reasons.push_back(fmt::format(
       "the replicas on these brokers do not count, because they are not healthy: {}; see: tributary cluster "
@@ -86,9 +86,10 @@ void check_majority(const Survey& survey, int32_t node, StopCheck& check) {
   const auto& voters = survey.voters;
   const auto own = std::ranges::find(voters, node, &Voter::id);
   if (own == voters.end() || has_majority_without(survey, node, voters.size())) return;
-  check.reasons.push_back(fmt::format(
-      "without it, fewer than {} of the {} voter(s) would work, and no controller would be active",
-      voters.size() / 2 + 1, voters.size()));
+  check.reasons.push_back(
+      fmt::format("without this node, fewer than {} of the {} voter(s) would be available, and no controller "
+                  "would be active",
+                  voters.size() / 2 + 1, voters.size()));
   for (const Voter& voter : voters) {
     if (voter.id == node || voter.state == Voter::State::kWorking) continue;
     check.voters.push_back(voter);
@@ -128,15 +129,15 @@ void add_start_faults(const Survey& survey, int32_t node, std::vector<std::strin
   const bool votes = voter != survey.voters.end() && voter->state == Voter::State::kWorking;
   if (const auto silent = survey.silent_controllers.find(node);
       votes && silent != survey.silent_controllers.end())
-    reasons.push_back(
-        fmt::format("it cannot be asked from here whether it would start again ({}). Give "
-                    "--controller-config if its listener "
-                    "needs another login, or ask a broker's admin port; --no-start-check skips this",
-                    silent->second));
+    reasons.push_back(fmt::format(
+        "cannot check from here whether the node can restart ({}). Use --controller-config if its listener "
+        "needs different credentials, or query a broker's admin port; --no-start-check skips this check",
+        silent->second));
   if (const auto silent = survey.silent_brokers.find(node);
       survey.reports.contains(node) && silent != survey.silent_brokers.end())
     reasons.push_back(fmt::format(
-        "it has not told whether it would start again ({}); --no-start-check skips this", silent->second));
+        "the node has not reported whether it can restart ({}); --no-start-check skips this check",
+        silent->second));
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ void drop_what_has_no_spare(Survey& survey) {
 }
 
 void count_as_stopped(Survey& survey, int32_t node) {
-  survey.silent_brokers[node] = "it stops";
+  survey.silent_brokers[node] = "it is stopping";
   for (Voter& voter : survey.voters) {
     if (voter.id == node) voter.state = Voter::State::kSilent;
   }
@@ -49,7 +49,7 @@ StopTurn decide_stop_turn(Survey survey, int32_t broker) {
   using enum StopTurn::Step;
   const auto stays = [&](const auto& other) { return other.id != broker && means_to_stay(survey, other); };
   if (std::ranges::none_of(survey.brokers, stays)) return {kStop};
-  if (!survey.reports.contains(broker)) return {kWait, "it does not answer at its own address", false};
+  if (!survey.reports.contains(broker)) return {kWait, "it does not respond at its own address", false};
   drop_what_has_no_spare(survey);
   if (const StopCheck check = check_stop(survey, broker); !check.reasons.empty())
     return {kWait, check.reasons.front()};
@@ -65,7 +65,7 @@ StopTurn decide_stop_turn(Survey survey, int32_t broker) {
 StopTurn ask_stop_turn(ClusterOptions cluster, int32_t broker) {
   auto survey = survey_as_node(std::move(cluster));
   if (survey) return decide_stop_turn(std::move(*survey), broker);
-  return {StopTurn::Step::kWait, "it cannot ask the cluster: " + survey.error().message, false};
+  return {StopTurn::Step::kWait, "it cannot query the cluster: " + survey.error().message, false};
 }
 
 }  // namespace tributary::ops

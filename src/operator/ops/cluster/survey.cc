@@ -62,7 +62,7 @@ Status add_log_dirs(Cluster& cluster, int32_t broker, Survey& survey) {
   request.topics.emplace();  // asks for no partitions
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeLogDirsResponse>(broker, request));
   if (answer->error_code == wire::ErrorCode::kClusterAuthorizationFailed)
-    return fail(Errc::kDenied, describe(answer->error_code, "this login lacks DESCRIBE on the cluster"));
+    return fail(Errc::kDenied, describe(answer->error_code, "this principal lacks DESCRIBE on the cluster"));
   for (const auto& found : answer->results) survey.log_dirs.push_back(to_log_dir(broker, found));
   return {};
 }
@@ -105,7 +105,7 @@ Status add_running_broker(Cluster& cluster, const BrokerInfo& broker, Survey& su
 
 Status add_node_at(Cluster& cluster, int32_t node, const Address& address, Survey& survey) {
   TRIBUTARY_ASSIGN(NodeReport report, ask_node_report(cluster, node, address));
-  if (report.is_other_node) return fail(Errc::kNotFound, "another node answers at its address");
+  if (report.is_other_node) return fail(Errc::kNotFound, "another node responds at its address");
   survey.reports[node] = std::move(report);
   return {};
 }
@@ -231,7 +231,8 @@ Status watch_voters(Cluster& cluster, const Quorum& first, Deadline end, VoterPr
   const auto works = [](const Voter& voter) { return voter.state == Voter::State::kWorking; };
   do {
     TRIBUTARY_ASSIGN(const Quorum last, ask_quorum(cluster));
-    if (last.log().leader_id < 0) return fail(Errc::kBusy, "the broker that was asked cannot reach one");
+    if (last.log().leader_id < 0)
+      return fail(Errc::kBusy, "the queried broker cannot reach an active controller");
     survey.controller = last.log().leader_id;
     survey.voters.clear();
     for (const QuorumReplica& voter : last.log().current_voters) {

@@ -85,7 +85,7 @@ Status ActivityInquiry::ask_each(
         unknowing_.insert(broker);
       } else if (const Status taken = told ? take(broker, *told) : tl::unexpected(told.error()); !taken) {
         failed_.insert(broker);
-        session_.report.failure(fmt::format("the numbers of broker {} are missing", broker),
+        session_.report.failure(fmt::format("the statistics of broker {} are missing", broker),
                                 taken.error().message);
       }
     }

@@ -15,8 +15,11 @@ Result<schema::SchemaPtr> RegistryCatalog::find(const schema::SchemaName& name, 
     return tl::unexpected(missed->second);
   if (failure_) return tl::unexpected(*failure_);
   if (misses_.size() == kMostMisses)
-    return fail(Errc::kNotFound,
-                fmt::format("the registry is not asked, because it lacked {} other ids", kMostMisses));
+    return fail(
+        Errc::kNotFound,
+        fmt::format(
+            "the schema registry is no longer queried, because {} other schema IDs were not found in it",
+            kMostMisses));
   auto found = remote_.fetch(name, subject);
   if (found) return found;
   Error& error = found.error();

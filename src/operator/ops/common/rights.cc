@@ -97,9 +97,9 @@ std::string MissingRights::explain(std::string_view command) const {
   if (cluster_ && !needed->cluster.empty())
     rights.push_back(fmt::format("{} on the cluster", needed->cluster));
   if (transactional_id_ && !needed->transactional_id.empty())
-    rights.push_back(fmt::format("{} on the transactional id", needed->transactional_id));
+    rights.push_back(fmt::format("{} on the transactional ID", needed->transactional_id));
   if (rights.empty()) return {};
-  return fmt::format("'{}' needs {}. An administrator grants rights with: tributary acl add", command,
+  return fmt::format("'{}' needs {}. An administrator grants permissions with: tributary acl add", command,
                      fmt::join(rights, ", and "));
 }
 

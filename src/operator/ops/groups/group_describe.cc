@@ -39,29 +39,31 @@ std::string named_partitions(const DescribedGroup& described, std::string (*say)
 
 std::string why_lag_is_unknown(const GroupPartition& row) {
   if (row.error == wire::ErrorCode::kOffsetOutOfRange)
-    return "its offset is beyond the end; move it with 'tributary group seek'";
+    return "its offset is beyond the end of the partition; move it with 'tributary group seek'";
   return row.lag ? "" : describe(row.error, {});
 }
 
 std::string deleted_offsets(const GroupPartition& row) {
   if (row.deleted_unread.value_or(0) == 0) return {};
   if (row.deleted_unread == 1)
-    return fmt::format("offset {}, which may have been only the marker of a transaction", *row.committed);
+    return fmt::format("offset {}, which may have been only a transaction marker", *row.committed);
   return fmt::format("offsets {} to {}", *row.committed, *row.committed + *row.deleted_unread - 1);
 }
 
 void note_unknown_and_deleted(Report& report, const DescribedGroup& described) {
   const std::string& name = described.group.name;
   if (described.partitions.empty() && described.group.members.empty() && !described.total.lag)
-    report.footnote(
-        fmt::format("the lag of group {} is unknown, because this login may not describe all topics", name));
+    report.footnote(fmt::format(
+        "the lag of group {} is unknown, because this principal is not authorized to describe all topics",
+        name));
   if (const std::string some = named_partitions(described, why_lag_is_unknown); !some.empty())
     report.footnote(fmt::format("the lag of group {} is unknown in {}", name, some));
   if (const std::string some = named_partitions(described, deleted_offsets); !some.empty())
     report.footnote(fmt::format(
-        "records were deleted before group {} has read them, in {}; its consumers go on {}", name, some,
-        offset_kind_of(described.group.type) == OffsetKind::kShareStart ? "with the oldest record"
-                                                                        : "as their auto.offset.reset says"));
+        "records were deleted before group {} read them, in {}; its consumers continue {}", name, some,
+        offset_kind_of(described.group.type) == OffsetKind::kShareStart
+            ? "with the oldest record"
+            : "according to their auto.offset.reset"));
 }
 
 }  // namespace

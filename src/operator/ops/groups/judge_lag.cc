@@ -46,44 +46,51 @@ LagReason reason_of_standstill(const LagFacts& facts) {
     const auto& [producer, id] = *facts.transaction;
     LagReason reason =
         say(LagKind::kHeld,
-            fmt::format("It waits at offset {} of {} for the open transaction {}, since {} or earlier.",
-                        at.next, partition,
-                        id ? fmt::format("'{}'", *id) : fmt::format("of producer {}", producer), since));
+            fmt::format(
+                "The group is blocked at offset {} of {} by the open transaction {}, since {} or earlier.",
+                at.next, partition, id ? fmt::format("'{}'", *id) : fmt::format("of producer {}", producer),
+                since));
     reason.transactional_id = id;
     return reason;
   }
   if (!facts.state.empty() && facts.state != "Stable")
-    return say(
-        LagKind::kRebalancing,
-        fmt::format("It is rebalancing, and has not moved in {} since {} or earlier.", partition, since));
+    return say(LagKind::kRebalancing,
+               fmt::format("The group is rebalancing, and has not advanced in {} since {} or earlier.",
+                           partition, since));
   if (at.is_unread)
     return say(LagKind::kUnread,
-               fmt::format("None of its members reads {}, where it has an offset.", partition));
+               fmt::format("No member of the group is reading {}, although the group has an offset there.",
+                           partition));
   if (at.committed < 0)
-    return say(LagKind::kNoCommits,
-               fmt::format("It has had {} since {} or earlier, but has committed no offset there.", partition,
-                           since));
-  return say(LagKind::kStuck,
-             fmt::format("It is stuck at offset {} of {}, since {} or earlier.", at.next, partition, since));
+    return say(
+        LagKind::kNoCommits,
+        fmt::format("The group has been assigned {} since {} or earlier, but has committed no offset there.",
+                    partition, since));
+  return say(LagKind::kStuck, fmt::format("The group is stuck at offset {} of {}, since {} or earlier.",
+                                          at.next, partition, since));
 }
 
 LagReason reason_of_trend(const reports::GroupProgress& progress) {
   constexpr double kLeastChange = 0.05;
   const auto& [last, earlier] = std::tie(progress.last, progress.earlier);
   if (earlier.time < 0 || earlier.records < 0)
-    return {LagKind::kUnknown, "Why it is behind is not known yet: that takes a minute of watching."};
+    return {LagKind::kUnknown,
+            "The cause of the lag is not known yet: that requires a minute of measurements."};
   const auto span = static_cast<double>(span_since(progress, earlier.time));
   const auto now = static_cast<double>(last.records), growth = now - static_cast<double>(earlier.records);
   const std::string change = fmt::format("from {} to {} in {}", earlier.records,
                                          number_of(last.records, "record"), rough_span(span));
   if (growth > now * kLeastChange)
-    return {LagKind::kSlow, fmt::format("It is slower than its input: its lag has grown {}.", change)};
+    return {LagKind::kSlow,
+            fmt::format("The group consumes more slowly than records arrive: its lag has grown {}.", change)};
   if (growth < 0 && -growth > now * kLeastChange)
-    return {LagKind::kCatchingUp, fmt::format("It is catching up, and needs about {} more at this pace.",
-                                              rough_span(now / -growth * span))};
+    return {LagKind::kCatchingUp,
+            fmt::format("The group is catching up, and needs about {} more at this rate.",
+                        rough_span(now / -growth * span))};
   if (span_since(progress, progress.moved) > span_since(progress, earlier.time))
-    return {LagKind::kUnknown, "Why it is behind is not known yet: it has not moved lately."};
-  return {LagKind::kSteady, fmt::format("It reads, but stays behind: its lag has gone {}.", change)};
+    return {LagKind::kUnknown, "The cause of the lag is not known yet: the group has not advanced recently."};
+  return {LagKind::kSteady,
+          fmt::format("The group is consuming, but is not catching up: its lag has gone {}.", change)};
 }
 
 }  // namespace
@@ -96,14 +103,14 @@ LagReason judge_lag(const LagFacts& facts) {
   if (!facts.total && progress != nullptr && progress->last.records >= 0)
     total = {progress->last.records, progress->deleted_unread};
   if (total.deleted_unread > 0)
-    return {LagKind::kLost, fmt::format("It has lost up to {}: they were deleted before it read them.",
+    return {LagKind::kLost, fmt::format("The group has lost up to {}: they were deleted before it read them.",
                                         number_of(*total.deleted_unread, "record"))};
   if (!facts.dead_letter_fault.empty())
     return {LagKind::kDeadLettersBlocked,
-            fmt::format("It cannot write dead letters, so it stops when a record fails: {}.",
+            fmt::format("The group cannot write dead-letter records, so it stops when a record fails: {}.",
                         facts.dead_letter_fault)};
-  if (!total.lag) return {LagKind::kUnknown, "Its lag is not known."};
-  if (total.lag == 0) return {LagKind::kCaughtUp, "It has read everything."};
+  if (!total.lag) return {LagKind::kUnknown, "The group's lag is not known."};
+  if (total.lag == 0) return {LagKind::kCaughtUp, "The group has read everything."};
   // Some clients, such as Flink's, commit without joining their group.
   const bool moves =
       progress != nullptr && progress->moved >= 0 && span_since(*progress, progress->moved) < kUsualLagMs;
@@ -111,18 +118,18 @@ LagReason judge_lag(const LagFacts& facts) {
                         progress->last.ms < kUsualLagMs;
   if (facts.state == "Empty" && moves)
     return {is_young ? LagKind::kKeepsUp : LagKind::kNoMembers,
-            "It has no members, but its offsets have changed in the last minute."};
-  if (facts.state == "Empty") return {LagKind::kNoMembers, "It has no members."};
+            "The group has no members, but its offsets have changed in the last minute."};
+  if (facts.state == "Empty") return {LagKind::kNoMembers, "The group has no members."};
   if (progress == nullptr || progress->last.records < 0)
     return {LagKind::kUnknown,
-            "Why it is behind is not known: its coordinator has told no recent measurement."};
+            "The cause of the lag is not known: the group coordinator has reported no recent measurement."};
   if ((facts.transaction && may_be_held(facts)) || stands_for(facts, kUsualLagMs))
     return reason_of_standstill(facts);
   if (progress->last.records == 0)
-    return {LagKind::kKeepsUp,
-            fmt::format("It had read everything {} ago.", rough_span(static_cast<double>(progress->age_ms)))};
+    return {LagKind::kKeepsUp, fmt::format("The group had read everything {} ago.",
+                                           rough_span(static_cast<double>(progress->age_ms)))};
   if (is_young)
-    return {LagKind::kKeepsUp, fmt::format("Its oldest unread record is only {} old.",
+    return {LagKind::kKeepsUp, fmt::format("The group's oldest unread record is only {} old.",
                                            rough_span(static_cast<double>(progress->last.ms)))};
   return reason_of_trend(*progress);
 }

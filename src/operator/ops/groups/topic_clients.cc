@@ -16,7 +16,8 @@ std::vector<TopicProducer> sum_producers(Session& session,
                                          const ActivityReports<reports::TopicWriter>& reports) {
   std::map<std::tuple<std::string_view, std::string_view, std::string_view>, TopicProducer> sums;
   for (const auto& [broker, told] : reports) {
-    if (told.front().is_partial) report_gap(session, broker, "producers", "it has too many to keep track of");
+    if (told.front().is_partial)
+      report_gap(session, broker, "producers", "the broker has too many producers to track");
     for (const reports::TopicWriter& row : told.front().items) {
       const TopicProducer none{row.client_id, row.principal, row.host, 0, 0, INT64_MAX};
       TopicProducer& sum = sums.try_emplace({row.client_id, row.principal, row.host}, none).first->second;
@@ -40,7 +41,8 @@ Result<std::vector<TopicConsumer>> join_groups(Session& session,
   std::map<std::pair<int32_t, std::string_view>, const reports::TopicReader*> readers;
   for (const auto& [broker, told] : reports) {
     if (told.front().is_off) report_gap(session, broker, "groups", "its group.lag.interval.ms is 0");
-    if (told.front().is_partial) report_gap(session, broker, "groups", "it has not measured the lag of all");
+    if (told.front().is_partial)
+      report_gap(session, broker, "groups", "the broker has not measured the lag of all its groups");
     for (const reports::TopicReader& row : told.front().items) readers[{broker, row.group}] = &row;
   }
   std::vector<TopicConsumer> groups;
@@ -80,7 +82,7 @@ Result<std::vector<reports::ClientMetric>> ask_client_metrics(
   for (const auto& [broker, told] : answers) {
     if (told.front().is_partial)
       session.report.note(
-          fmt::format("broker {} has more metrics of these clients; see its /metrics", broker));
+          fmt::format("broker {} has more metrics for these clients; see its /metrics", broker));
     metrics.insert(metrics.end(), told.front().items.begin(), told.front().items.end());
   }
   // A client that has changed its broker is known to both for a while.
@@ -104,7 +106,7 @@ Result<TopicClients> topic_clients(Session& session, const TopicClientsOptions& 
   TRIBUTARY_ASSIGN(const auto writers, inquiry.ask<reports::TopicWriter>(ask_all(reports::kTopicWriters)));
   TRIBUTARY_ASSIGN(const auto readers, inquiry.ask<reports::TopicReader>(ask_all(reports::kTopicReaders)));
   for (const int32_t broker : inquiry.unknowing())
-    report_gap(session, broker, "clients", "only current versions of Tributary tell them");
+    report_gap(session, broker, "clients", "only current versions of Tributary report them");
   TopicClients clients{{}, sum_producers(session, writers)};
   TRIBUTARY_ASSIGN(clients.groups, join_groups(session, readers));
   std::vector<ListedGroup*> groups;

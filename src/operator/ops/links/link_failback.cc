@@ -21,8 +21,8 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
   for (const std::string& topic : options.topics) {
     const auto offer = std::ranges::find(link.returns, topic, &LinkReturn::topic);
     if (offer == link.returns.end())
-      return fail(Errc::kNotFound,
-                  fmt::format("{} was not copied from here by the source of link {}", topic, link.name));
+      return fail(Errc::kNotFound, fmt::format("{} was not copied from this cluster by the source of link {}",
+                                               topic, link.name));
     if (offer->record.text.empty())
       return fail(Errc::kInvalidArgument,
                   fmt::format("{} cannot become a mirror again: {}", topic, offer->reason));
@@ -33,7 +33,7 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
     if (offer.reason.empty()) {
       chosen.push_back(offer);
     } else {
-      session.report.note(fmt::format("{} is left as it is: {}", offer.topic, offer.reason));
+      session.report.note(fmt::format("{} is unchanged: {}", offer.topic, offer.reason));
     }
   }
   if (chosen.empty())
@@ -106,17 +106,17 @@ Status take_back_offsets(Session& session, const std::vector<FailbackCut>& cuts,
     }
     for (const auto& [id, offset] : lower) {
       if (codes[id] != wire::ErrorCode::kNone)
-        return fail(
-            Errc::kDenied,
-            fmt::format("group {} {} read records of {}-{} that the failback deletes, and cannot go back to "
-                        "offset {}: {}. Stop its consumers, and repeat the command",
-                        group.name, is_share ? "may have" : "has", id.first, id.second, offset,
-                        wire::error_name(codes[id])));
-      session.report.note(fmt::format("group {} {} back to offset {} of {}-{}", group.name,
-                                      dry_run ? "would go" : "goes", offset, id.first, id.second));
+        return fail(Errc::kDenied,
+                    fmt::format("group {} {} read records of {}-{} that the failback deletes, and cannot be "
+                                "rewound to offset {}: {}. Stop its consumers, and repeat the command",
+                                group.name, is_share ? "may have" : "has", id.first, id.second, offset,
+                                wire::error_name(codes[id])));
+      session.report.note(fmt::format("group {} {} to offset {} of {}-{}", group.name,
+                                      dry_run ? "would be rewound" : "is rewound", offset, id.first,
+                                      id.second));
     }
   }
-  return session.report.failed() ? fail(Errc::kBusy, "not all groups are known; repeat the command")
+  return session.report.failed() ? fail(Errc::kBusy, "not all groups could be listed; repeat the command")
                                  : Status{};
 }
 
@@ -129,8 +129,8 @@ void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cut
         read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, "cleanup.policy");
     if (policy && policy->find("compact") != std::string::npos)
       session.report.note(
-          fmt::format("{} is compacted: a failback deletes all records of each partition that it "
-                      "cuts, and the link copies them again",
+          fmt::format("{} is compacted: a failback deletes all records of each partition that it truncates, "
+                      "and the link copies them again",
                       topic));
   }
 }

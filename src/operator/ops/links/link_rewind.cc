@@ -17,13 +17,14 @@ Result<std::string> choose_flow(const LinkStatus& link, const std::string& wante
   if (wanted.empty() && names.size() == 1) return names.front();
   if (std::ranges::find(names, wanted) != names.end()) return wanted;
   if (names.empty())
-    return fail(Errc::kInvalidArgument, fmt::format("link {} has no flow that gathers", link.name));
+    return fail(Errc::kInvalidArgument,
+                fmt::format("link {} has no aggregation flow (mode: gather)", link.name));
   return fail(Errc::kInvalidArgument, fmt::format("--flow must be one of: {}", fmt::join(names, ", ")));
 }
 
 Result<std::string> place_of(Session& session, const LinkRewindOptions& options) {
   if (!options.offset.empty()) return options.offset;
-  if (options.time.empty()) return fail(Errc::kInvalidArgument, "give --to-time or --to-offset");
+  if (options.time.empty()) return fail(Errc::kInvalidArgument, "specify --to-time or --to-offset");
   TRIBUTARY_ASSIGN(const TimestampMs time, parse_typed_time(options.time, session.now()));
   session.report.note(fmt::format("the flow {} again from {}", options.dry_run ? "would read" : "reads",
                                   describe_time(time, session.now())));
@@ -47,8 +48,8 @@ Result<std::optional<RewoundFlow>> link_rewind(Session& session, const LinkRewin
   if (!changed) return std::nullopt;
   if (options.dry_run)
     session.report.footnote(
-        fmt::format("flow {} would go on from {}: an earlier position copies records twice, and a later one "
-                    "skips records",
+        fmt::format("flow {} would continue from {}: an earlier position copies records twice, and a later "
+                    "one skips records",
                     flow, place));
   return RewoundFlow{flow, place};
 }

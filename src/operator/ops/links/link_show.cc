@@ -116,8 +116,8 @@ Result<LinkStatus> link_describe(Session& session, const LinkDescribeOptions& op
   if (unreached) session.report.end_early(*unreached);
   TRIBUTARY_TRY(add_audits(session, {&link, 1}));
   if (const std::string text = link.unparsable_text(); !text.empty())
-    session.report.footnote(text +
-                            ". Unless the flow's 'unparsable' says otherwise, such records are dropped");
+    session.report.footnote(
+        text + ". Such records are dropped, unless the flow's 'unparsable' setting specifies otherwise");
   return link;
 }
 

@@ -22,12 +22,12 @@ struct Move {
   std::string_view effect;  // what the mirrors would do
 };
 constexpr Move kPromote{
-    {"mirror", "paused"}, "promoting", "copy what the source has now, and then become writable for good"};
+    {"mirror", "paused"}, "promoting", "copy what the source has now, and then become permanently writable"};
 constexpr Move kFailover{{"mirror", "paused", "promoting", "returning", "rejoining"},
                          "detaching",
-                         "become writable for good, without the records that are not copied yet"};
+                         "become permanently writable, without the records that have not been copied yet"};
 constexpr Move kPause{{"mirror"}, "paused", "copy nothing until they are resumed"};
-constexpr Move kResume{{"paused", "promoting"}, "mirror", "go on where they have stopped"};
+constexpr Move kResume{{"paused", "promoting"}, "mirror", "continue where they stopped"};
 
 struct Mirror {
   std::string topic, key;
@@ -84,8 +84,9 @@ Status resume_topics(Session& session, const LinkTopicsOptions& options) {
   }
   if (changes.empty()) return {};
   TRIBUTARY_TRY(change_records(session, options.name, changes, options.dry_run));
-  session.report.warn_last(fmt::format("these topics were paused individually, and {} on, too: {}",
-                                       options.dry_run ? "would go" : "go", fmt::join(topics, " ")));
+  session.report.warn_last(fmt::format("these topics were paused individually, and {} too: {}",
+                                       options.dry_run ? "would be resumed" : "are resumed",
+                                       fmt::join(topics, " ")));
   return {};
 }
 
@@ -101,8 +102,7 @@ std::string describe_open_transactions(Session& session, const LinkChanges& leav
   const OpenTransaction& first = *open->begin();
   return fmt::format(
       "{} transaction(s) are open, the first in {}-{} at offset {}; those that are open at the end of the "
-      "copy "
-      "are aborted here, even if they commit at the source",
+      "copy are aborted in this cluster, even if they commit at the source",
       open->size(), first.partition.first, first.partition.second, first.first_offset);
 }
 
@@ -121,9 +121,10 @@ std::string describe_uncopied_records(Session& session, const std::string& name,
     is_known = is_known && partition.lag;
     records += partition.lag.value_or(0);
   }
-  if (!is_known || !unheard.empty()) return "how many records are not copied yet is unknown";
+  if (!is_known || !unheard.empty()) return "the number of records that have not been copied yet is unknown";
   return fmt::format(
-      "records that were not copied when the source last answered: {}; what it has got since is unknown",
+      "records that had not been copied when the source last responded: {}; the source may have received "
+      "more since then",
       records);
 }
 

@@ -14,7 +14,7 @@ std::vector<std::string> cover_accounts(const link::LinkAccounts& accounts, link
   for (const auto& [name, account] : accounts.topics) {
     for (const link::Generation& one : account.generations) {
       waiver.time_ms = std::max({waiver.time_ms, one.gone_ms, one.late_ms});
-      const std::string topic = fmt::format("{} (id {})", name.topic, one.topic_id.to_string());
+      const std::string topic = fmt::format("{} (ID {})", name.topic, one.topic_id.to_string());
       if (one.gone_ms > 0 && !accounts.waiver.covers(one.gone_ms)) {
         accepted.push_back(fmt::format("{} may lack records of {}, which the source {}", name.into, topic,
                                        one.is_hidden ? "no longer shows to the link" : "has deleted"));
@@ -32,17 +32,19 @@ Result<LinkChanges> link_waive(Session& session, const LinkNameOptions& options)
   std::optional<Error> unreached;
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name, &unreached));
   if (link.state == "deleted" || link.is_replay || link.name.starts_with('@'))
-    return fail(Errc::kInvalidArgument, fmt::format("nothing waits for link {}", link.name));
+    return fail(Errc::kInvalidArgument, fmt::format("there is nothing to waive for link {}", link.name));
   TRIBUTARY_ASSIGN(const control::ConfigMap defaults, read_broker_defaults(session));
   link::Waiver waiver{session.now(), !link.has_source && link.state != "running"};
   std::vector<std::string> effects = cover_accounts(link::LinkAccounts::read(link.name, &defaults), waiver);
   if (waiver.covers_source) {
-    effects.push_back(fmt::format(
-        "until the source of link {} is back, hours get _SUCCESS without its records", link.name));
+    effects.push_back(
+        fmt::format("until the source of link {} is available again, hourly files get their _SUCCESS marker "
+                    "without its records",
+                    link.name));
   } else if (link.state != "running") {
     effects.push_back(
-        fmt::format("the source answers, so hours still wait for what the link cannot copy; see 'tributary "
-                    "link describe {}'",
+        fmt::format("the source is reachable, so the _SUCCESS markers of hourly files still wait for the "
+                    "records that the link cannot copy; see 'tributary link describe {}'",
                     link.name));
   }
   effects.push_back("'platform verify' no longer reports topics that the source has deleted so far");

@@ -24,7 +24,7 @@ Result<ClusterView> read_view(Cluster& cluster, const Metadata& targets) {
     const auto logs = ask_replica_logs(impatient, broker.id, std::nullopt, &log_dirs);
     if (!logs) {
       view.why_no_sizes =
-          fmt::format("broker {} has not told the sizes of its logs: {}", broker.id, logs.error().message);
+          fmt::format("broker {} did not report the sizes of its logs: {}", broker.id, logs.error().message);
       continue;
     }
     broker.space = space_of(broker.id, log_dirs);

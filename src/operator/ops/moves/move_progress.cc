@@ -61,10 +61,11 @@ std::string progress_text(const std::vector<MoveProgress>& left, size_t changed,
   }
   const MoveProgress& worst =
       *std::ranges::max_element(left, {}, [](const MoveProgress& move) { return move.state.kind; });
-  const std::string copying = fmt::format("waits until {} are in sync", join(worst.partition.replicas, ","));
+  const std::string copying =
+      fmt::format("waits until replicas {} are in sync", join(worst.partition.replicas, ","));
   return fmt::format("{} of {} move(s) done{}; of the others {:.1f} of {:.1f} MiB copied; {} {}",
                      all - left.size() - changed, all,
-                     changed == 0 ? "" : fmt::format(", {} cancelled or changed", changed),
+                     changed == 0 ? "" : fmt::format(", {} canceled or changed", changed),
                      static_cast<double>(copied) / kMebibyte, static_cast<double>(total) / kMebibyte,
                      name_of_partition(worst.id), worst.state.reason.empty() ? copying : worst.state.reason);
 }
@@ -83,7 +84,7 @@ class MoveWait {
       if (ended) {
         silent_until = session_.cluster().deadline();
       } else if (is_final(ended.error()) || SteadyClock::now() > silent_until) {
-        session_.report.close_with("the moves go on; see: tributary topic moves");
+        session_.report.close_with("the moves continue in the background; see: tributary topic moves");
         return tl::unexpected(ended.error());
       } else {
         notes_.say("waiting: " + ended.error().message);
@@ -114,9 +115,8 @@ class MoveWait {
         left.push_back({id, *partition});
       } else if (!has_arrived(move, *partition)) {
         may_be_behind |= std::ranges::all_of(move.to, [&](int32_t to) { return partition->involves(to); });
-        failures.emplace_back(id,
-                              fmt::format("the move was cancelled or changed: the replicas are {}, not {}",
-                                          join(partition->replicas, ","), join(move.to, ",")));
+        failures.emplace_back(id, fmt::format("the move was canceled or changed: the replicas are {}, not {}",
+                                              join(partition->replicas, ","), join(move.to, ",")));
       }
     }
     if (left.empty() && failures.empty()) return true;

@@ -25,7 +25,7 @@ Status add_ongoing_moves(Cluster& cluster, OngoingMoves& moves) {
   TRIBUTARY_ASSIGN(const auto answer,
                    cluster.ask_controller<wire::ListPartitionReassignmentsResponse>(request, code_of));
   if (answer->error_code != wire::ErrorCode::kNone) {
-    return fail(Errc::kBusy, "cannot list the moves that are under way: " +
+    return fail(Errc::kBusy, "cannot list the moves in progress: " +
                                  describe(answer->error_code, answer->error_message.value_or("")));
   }
   for (const auto& topic : answer->topics) {
@@ -55,11 +55,10 @@ MoveState without_leader(const std::string& topic, const PartitionInfo& partitio
                     join(origin, ","))};
   }
   return {MoveState::Kind::kStuck,
-          fmt::format(
-              "can never end without broker {0}: no other broker has its records. Start it. If it is "
-              "lost, so are the records: go on without them (tributary topic elect {1} --unclean), or run: "
-              "tributary topic delete {1}",
-              join(origin, ","), topic)};
+          fmt::format("cannot finish without broker {0}: no other broker has its records. Start the broker. "
+                      "If it is lost, the records are lost too: continue without them (tributary topic elect "
+                      "{1} --unclean), or run: tributary topic delete {1}",
+                      join(origin, ","), topic)};
 }
 
 }  // namespace
@@ -108,10 +107,10 @@ MoveState state_of_move(const std::string& topic, const PartitionInfo& partition
     // Brokers that have left the cluster are known only as replicas, without an address.
     if (broker == brokers.end() || broker->address.host.empty()) {
       return {MoveState::Kind::kStuck,
-              fmt::format("can never end, because broker {} has left the cluster: {}", id, way_out)};
+              fmt::format("cannot finish, because broker {} has left the cluster: {}", id, way_out)};
     }
     state = {MoveState::Kind::kWaiting,
-             fmt::format("waits for broker {}, which does not run: start it, {}", id, way_out)};
+             fmt::format("waits for broker {}, which is not running: start it, {}", id, way_out)};
   }
   return state;
 }

@@ -72,10 +72,11 @@ class ViewPlan {
 tl::unexpected<Error> lacks_brokers(const ViewPlan::Entry& entry, int32_t broker, const Error& cause) {
   const std::string_view advice = cause.code == Errc::kTooLarge
                                       ? "Add a broker or a disk, or lower the retention"
-                                      : "Brokers that are drained or do not run take none: start or undrain "
-                                        "one; see: tributary broker list";
-  return fail(Errc::kUnsupported, fmt::format("{}-{} cannot do without broker {}: {}. {}", entry.topic->name,
-                                              entry.partition->index, broker, cause.message, advice));
+                                      : "Brokers that are drained or not running get no replicas: start or "
+                                        "undrain one; see: tributary broker list";
+  return fail(Errc::kUnsupported,
+              fmt::format("{}-{} cannot be moved off broker {}: {}. {}", entry.topic->name,
+                          entry.partition->index, broker, cause.message, advice));
 }
 
 }  // namespace
@@ -166,7 +167,7 @@ std::vector<std::string> describe_loads(const ClusterView& view, const std::vect
   std::vector<std::string> lines;
   for (const placement::Broker& broker : view.brokers) {
     const placement::Load now = plan.planner.load_of(broker.id), change = changes[broker.id];
-    lines.push_back(fmt::format("broker {}{}: {} in {} replicas now, {} in {} afterwards", broker.id,
+    lines.push_back(fmt::format("broker {}{}: {} in {} replicas now, {} in {} afterward", broker.id,
                                 broker.rack.empty() ? "" : fmt::format(" (rack {})", broker.rack),
                                 size(now.bytes), now.replicas, size(now.bytes + change.bytes),
                                 now.replicas + change.replicas));

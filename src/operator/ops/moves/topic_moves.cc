@@ -30,13 +30,13 @@ Result<std::vector<RunningMove>> topic_moves(Session& session, const TopicMovesO
                        std::string(name_of(move.state.kind)),
                        move.state.reason});
   }
-  if (moves.empty()) session.report.footnote("no move is under way");
+  if (moves.empty()) session.report.footnote("no move is in progress");
   return running;
 }
 
 Result<MoveChanges> topic_cancel_moves(Session& session, const TopicCancelMovesOptions& options) {
   if (options.all != options.topics.names.empty())
-    return fail(Errc::kInvalidArgument, "give either topics or --all");
+    return fail(Errc::kInvalidArgument, "specify either topics or --all");
   TRIBUTARY_ASSIGN(const Metadata targets, read_targets(session.cluster()));
   TRIBUTARY_ASSIGN(const Metadata chosen,
                    choose_topics(session, targets, options.topics, options.partitions));

@@ -94,7 +94,7 @@ Result<std::vector<std::string>> foresee_applied_lockouts(Session& session,
   }
   if (options.dry_run && !users.empty())
     sentences.push_back(
-        fmt::format("clients of {} would be locked out if they have another password than the files",
+        fmt::format("clients of {} would be locked out if their password differs from the declared password",
                     in_words(std::move(users))));
   return sentences;
 }
@@ -112,9 +112,9 @@ void note_cost_of_settings(Session& session, const declared::Plan& plan) {
   for (const std::string& topic : risky | std::views::take(kMostCounted))
     note_lost_records(session, {{ConfigResource::Type::kTopic, topic}}, by_topic[topic]);
   if (risky.size() > kMostCounted)
-    session.report.footnote(
-        fmt::format("what {} more topics would lose is unknown; 'topic alter-config --dry-run' counts it",
-                    risky.size() - kMostCounted));
+    session.report.footnote(fmt::format(
+        "cannot determine what {} more topics would lose; use 'topic alter-config --dry-run' to count it",
+        risky.size() - kMostCounted));
 }
 
 }  // namespace
@@ -154,14 +154,14 @@ Result<std::vector<AppliedDifference>> apply_declarations(Session& session,
   if (sent) add_footnotes(session.report, lockouts);
   if (sent && options.dry_run) note_cost_of_settings(session, plan);
   if (options.hints && plan.differences.empty())
-    session.report.footnote(fmt::format("the cluster has all {} declarations", declarations.size()));
+    session.report.footnote(fmt::format("the cluster matches all {} declarations", declarations.size()));
   if (options.hints && !options.passwords && !facts.users.empty())
     session.report.footnote(
-        "only brokers can compare passwords: 'cluster health' names those that differ from their files, "
-        "and --passwords sets them");
+        "only brokers can compare passwords: 'cluster health' lists the passwords that differ from the "
+        "brokers' configuration files, and --passwords sets them");
   if (!sent) {
     session.report.end_early(sent.error());
-    session.report.close_with("repeat the command for the rest");
+    session.report.close_with("repeat the command to apply the rest");
   }
   return differences;
 }

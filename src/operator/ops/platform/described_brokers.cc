@@ -25,7 +25,7 @@ std::string version_in(const ConfigEntries& settings) {
 void compare_version(const BrokerFacts& broker, const std::string& version, BrokerDeviations& found) {
   if (broker.version == version) return;
   found.add(broker.id, {Weight::kRemark, "brokers", "", "version",
-                        broker.version.empty() ? "too old to tell" : broker.version, version,
+                        broker.version.empty() ? "too old to report its version" : broker.version, version,
                         std::string(kDeployFiles)});
 }
 
@@ -33,7 +33,7 @@ std::string remedy_for(const BrokerFacts& broker, const ConfigEntry* entry) {
   if (entry == nullptr || (entry->source != kSetForBroker && entry->source != kSetForAllBrokers))
     return std::string(kDeployFiles);
   return fmt::format(
-      "it was set at run time; describe it, or run 'tributary config unset {} {}'",
+      "it was set at run time; add it to the platform file, or run 'tributary config unset {} {}'",
       entry->source == kSetForBroker ? fmt::format("--broker {}", broker.id) : "--broker-defaults",
       entry->name);
 }
@@ -92,7 +92,7 @@ std::vector<Deviation> BrokerDeviations::merged() const {
     if (ids.size() == brokers_) continue;
     one.actual = fmt::format("{} on broker{} {}", one.actual.empty() ? "missing" : one.actual,
                              ids.size() == 1 ? "" : "s", join(ids, ", "));
-    if (one.remedy == kDeployFiles) one.remedy = "a roll is unfinished; " + one.remedy;
+    if (one.remedy == kDeployFiles) one.remedy = "a rolling restart is unfinished; " + one.remedy;
   }
   return all;
 }

@@ -30,9 +30,8 @@ std::string remedy_of(Session& session, const declared::Difference& one) {
     return read_archive_contents<StoredTopic>(side, cluster + "/" + one.name);
   });
   if (!archived || archived->empty()) return std::string(kRunApply);
-  return fmt::format(
-      "'tributary restore {}' brings back its records from the archive; for an empty topic, {}", one.name,
-      kRunApply);
+  return fmt::format("'tributary restore {}' restores its records from the archive; for an empty topic, {}",
+                     one.name, kRunApply);
 }
 
 Status add_declarations(Session& session, const config::Declarations& declarations,
@@ -50,8 +49,7 @@ Status note_restorable_topics(Session& session, const config::Declarations& decl
     if (one.reason.empty() && remedy_of(session, one) != kRunApply)
       session.report.note(
           fmt::format("the archive has records of the deleted topic {0}. Run 'tributary restore {0}' before "
-                      "it is created "
-                      "again; afterwards they can be restored only with --into",
+                      "it is created again; afterward they can be restored only with --into",
                       one.name));
   }
   return {};
@@ -95,7 +93,7 @@ Result<std::string_view> apply_link(Session& session, LinkComparison& link, bool
 std::string Deviation::text() const {
   if (actual.empty()) return fmt::format("{} is missing; {}", title_of(*this), remedy);
   if (described.empty())
-    return fmt::format("{} is {}, but not in the description; {}", title_of(*this), actual, remedy);
+    return fmt::format("{} is {}, but not in the platform file; {}", title_of(*this), actual, remedy);
   return fmt::format("{} is {}, not {}; {}", title_of(*this), actual, described, remedy);
 }
 
@@ -113,7 +111,7 @@ Json to_json(const Deviation& deviation) {
 Status check_cluster_id(const Metadata& metadata, const platform::Cluster& described) {
   if (metadata.cluster_id == described.id) return {};
   return fail(Errc::kExists,
-              fmt::format("the cluster at its address has the id {}, but the description says {}",
+              fmt::format("the cluster at its address has ID {}, but the platform file specifies {}",
                           metadata.cluster_id, described.id));
 }
 

@@ -46,7 +46,8 @@ class CopyCheck {
   // Returns an empty text if all is copied.
   std::string fault(const link::FlowDefinition& flow, const std::string& topic, size_t partitions,
                     const std::string& into) {
-    if (partitions == 0) return fmt::format("does not copy {}: the source lacks it", topic);
+    if (partitions == 0)
+      return fmt::format("does not copy {}: the topic does not exist in the source", topic);
     std::set<int64_t> wanted;
     for (int64_t i = 0; std::cmp_less(i, partitions); ++i) {
       if (flow.partitions.empty() || std::ranges::count(flow.partitions, i) != 0) wanted.insert(i);
@@ -68,7 +69,7 @@ class CopyCheck {
     const link::MirrorTopic* mirror = target_.mirrors.find(into);
     if (mirror != nullptr && mirror->link == running_.name && link::has_left_its_source(mirror->state))
       return fmt::format(
-          "{} was promoted, so new records of the source stay there; see \"Fail over and back\" in "
+          "{} was promoted, so new records in the source are not copied; see \"Fail over and back\" in "
           "docs/deploy/platform.md",
           into);
     if (idle != nullptr)
@@ -77,8 +78,8 @@ class CopyCheck {
     const auto refused = std::ranges::find(running_.topics, into, &LinkTopic::name);
     if (refused != running_.topics.end()) return refused->reason;
     return fmt::format(
-        "the link has not begun with it, has another definition, or may not read it; see "
-        "'tributary link describe {}'",
+        "the link has not started copying the topic, has a different definition, or is not authorized to "
+        "read it; see 'tributary link describe {}'",
         running_.name);
   }
 

@@ -91,10 +91,11 @@ LinkComparison compare_link(const std::vector<BrokerFacts>& brokers, const platf
   }
   result.deviations = found.merged();
   if (result.deviations.empty() && is_stored)
-    result.deviations.push_back({files_match ? Weight::kDiffers : Weight::kRemark, "link", name, "definition",
-                                 "set at run time", "the files' own",
-                                 fmt::format("later files will not change it; {}{}",
-                                             files_match ? "" : "deploy them, then ", kRunApply)});
+    result.deviations.push_back(
+        {files_match ? Weight::kDiffers : Weight::kRemark, "link", name, "definition", "set at run time",
+         "taken from the configuration files",
+         fmt::format("later changes to the configuration files will not affect it; {}{}",
+                     files_match ? "" : "deploy the rendered files, then ", kRunApply)});
   if (can_apply)
     result.to_store.emplace(files_match ? Json() : read_json<Json>(link::to_json(result.wanted)));
   return result;

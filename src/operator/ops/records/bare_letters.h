@@ -11,8 +11,8 @@ inline constexpr std::string_view kIsBareLetter =
     R"(not value exists and (not key exists or header("__dlq.errors.key.added") exists) and )"
     R"(not header("__dlq.errors.record.empty") exists)";
 inline constexpr std::string_view kWhyLettersAreBare =
-    "a share group copies these only with errors.deadletterqueue.copy.record.enable=true, and only if they "
-    "fit the max.message.bytes of the dead letter topic. The headers name the topic, partition and offset of "
-    "the original";
+    "a share group copies the key and value only with errors.deadletterqueue.copy.record.enable=true, and "
+    "only if they fit the max.message.bytes of the dead-letter topic. The headers give the topic, partition "
+    "and offset of the original record";
 
 }  // namespace tributary::ops

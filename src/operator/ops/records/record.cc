@@ -228,9 +228,9 @@ Result<RecordOfTopic> from_json_line(std::string_view line) {
   if (!json.is_object()) return fail(Errc::kInvalidArgument, "it is not a JSON object in UTF-8 on one line");
   LineMembers members(json);
   if (!members.has_field("value"))
-    return fail(
-        Errc::kInvalidArgument,
-        "it has no 'value', as the lines of consume have; --format '%v\\n' writes whole lines as values");
+    return fail(Errc::kInvalidArgument,
+                "it has no 'value' field, unlike the output of consume; use --format '%v\\n' to write whole "
+                "lines as values");
   Record record;
   TRIBUTARY_ASSIGN(const auto topic, members.take_field("topic"));
   TRIBUTARY_ASSIGN(const int64_t partition, members.take_number("partition", INT32_MAX));

@@ -86,13 +86,14 @@ KeyHash find_key_hash(Cluster& cluster, const TopicInfo& topic) {
 
 std::string describe_key_rule(const KeyHash& hash) {
   const std::string_view who = hash.hash == link::PartitionBy::kCrc32 ? "librdkafka" : "Kafka's Java clients";
-  std::string evidence = hash.seen_in.empty() ? "" : "; that fits the newest records of " + hash.seen_in;
+  std::string evidence = hash.seen_in.empty() ? "" : "; this matches the newest records of " + hash.seen_in;
   if (!hash.unknown_in.empty())
     evidence += fmt::format(
-        "; but no known hash fits the newest records of {}, so a key may get another "
-        "partition than it has there",
+        "; but no known hash matches the newest records of {}, so a key may go to a different partition than "
+        "its existing records",
         hash.unknown_in);
-  return fmt::format("the partition of its key (by {}, as in {}{})", name_of(hash.hash), who, evidence);
+  return fmt::format("the partition that its key hashes to (with {}, as in {}{})", name_of(hash.hash), who,
+                     evidence);
 }
 
 std::optional<std::string> compare_key_hashes(Cluster& cluster, const TopicInfo& source,
@@ -105,8 +106,8 @@ std::optional<std::string> compare_key_hashes(Cluster& cluster, const TopicInfo&
   const std::string_view of_target = shown_in(target), of_source = of_target.empty() ? "" : shown_in(source);
   if (of_source.empty() || of_source == of_target) return std::nullopt;
   return fmt::format(
-      "{} fits the newest records of {}, but {} fits those of {}, so a key may get another "
-      "partition than it has there",
+      "{} matches the newest records of {}, but {} matches those of {}, so a key may go to a different "
+      "partition than its existing records",
       of_source, source.name, of_target, target.name);
 }
 

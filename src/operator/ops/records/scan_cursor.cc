@@ -49,7 +49,7 @@ std::string to_text(const ScanCursor& cursor) {
 }
 
 Result<ScanCursor> parse_cursor(std::string_view text) {
-  const auto wrong = fail(Errc::kInvalidArgument, "cursor: this is not what a search has returned");
+  const auto wrong = fail(Errc::kInvalidArgument, "cursor: this is not a cursor that a search returned");
   const std::vector<std::string> parts = split(text, '~');
   if (parts.empty()) return wrong;
   ScanCursor cursor{parts.front(), {}};

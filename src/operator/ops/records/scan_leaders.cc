@@ -22,7 +22,7 @@ Result<Chunk> to_chunk(const wire::FetchResponse::PartitionData& data, Offset fr
     const auto batch = wire::BatchView::parse(rest);
     if (!batch && chunk.bytes > 0) break;  // the last one may be cut off
     if (!batch || !batch->crc_matches())
-      return fail(Errc::kCorruption, fmt::format("the batch at offset {} is damaged or too old", chunk.next));
+      return fail(Errc::kCorruption, fmt::format("the batch at offset {} is corrupt or too old", chunk.next));
     if (!aborted.drop(*batch) && !batch->is_control()) chunk.batches.push_back(*batch);
     chunk.next = batch->next_offset();
     chunk.bytes += batch->size();

@@ -40,7 +40,7 @@ Result<ScanCursor> cursor_of(const TopicInfo& topic, const SearchOptions& option
   TRIBUTARY_ASSIGN(ScanCursor cursor, parse_cursor(options.cursor));
   if (cursor.topic_id != whole.topic_id)
     return fail(Errc::kInvalidArgument,
-                "cursor: it belongs to another topic, or to one that was deleted; search again");
+                "cursor: it belongs to another topic, or to a topic that was deleted; search again");
   if (!cursor.times.is_limited()) cursor.times = times;  // older brokers do not write them
   if (!options.tail) return cursor;
   // A tail reads partitions that were added from their beginning.
@@ -162,8 +162,8 @@ class Search {
   void name_open_transactions(const ScanLeaders::Offsets& written) {
     for (const auto& [partition, stable] : leaders_.offsets_at(held_, kLatest, leaders_.isolation())) {
       if (stable && *stable < *written.at(partition))
-        unscanned_.push_back(
-            {partition, *stable, *written.at(partition), "an open transaction holds them back"});
+        unscanned_.push_back({partition, *stable, *written.at(partition),
+                              "the records are not readable until an open transaction ends"});
     }
   }
 
@@ -177,7 +177,7 @@ class Search {
     if (has_failed) std::ranges::find_if(result.unscanned, is_failure)->is_retried = false;
     if (!has_failed && left.from < left.until)
       result.unscanned.push_back(
-          {left.partition, left.from, left.until, "records arrive faster than a tail takes them"});
+          {left.partition, left.from, left.until, "records arrive faster than the tail can read them"});
     return {before.partition, before.until, before.until};
   }
 
@@ -209,7 +209,8 @@ Result<SearchResult> search_records(Session& session, const SearchOptions& optio
   }
   TRIBUTARY_ASSIGN(const auto from, search_time("from", options.from, session.now()));
   TRIBUTARY_ASSIGN(const auto until, search_time("to", options.until, session.now()));
-  if (from && until && *until < *from) return fail(Errc::kInvalidArgument, "the span ends before it begins");
+  if (from && until && *until < *from)
+    return fail(Errc::kInvalidArgument, "the time range ends before it begins");
   if (options.tail && (from || until || options.offset >= 0 || options.mode != SearchMode::kRecords))
     return fail(Errc::kInvalidArgument, "a tail begins at the end, so it takes no offset, from, to or mode");
   TRIBUTARY_ASSIGN(const TopicInfo topic, find_topic(session, options.topic));

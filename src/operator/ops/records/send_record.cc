@@ -42,7 +42,7 @@ Result<std::optional<int32_t>> place_again(Session& session, const TopicInfo& to
     session.report.note(fmt::format("the record goes to {}", rule));
   };
   if (const auto named = link::partition_in_headers(headers_of(options), topic.name, count)) {
-    say("the partition that its dead-letter headers name");
+    say("the partition given in its dead-letter headers");
     return named;
   }
   if (options.from_topic.empty()) return std::nullopt;
@@ -51,7 +51,7 @@ Result<std::optional<int32_t>> place_again(Session& session, const TopicInfo& to
     return fail(Errc::kInvalidArgument,
                 fmt::format("from_partition: {} has no partition {}", from.name, options.from_partition));
   if (from.partitions.size() == topic.partitions.size()) {
-    say("the partition with the number that it came from");
+    say("the same partition number as in the source topic");
     if (const auto warning = options.key ? compare_key_hashes(session.cluster(), from, topic) : std::nullopt)
       session.report.warn(*warning);
     return options.from_partition;
@@ -136,7 +136,7 @@ Result<SentRecord> send_record(Session& session, const SendOptions& options) {
   if (topic.internal) return fail(Errc::kUnsupported, fmt::format("only brokers write to {}", topic.name));
   if (sends_bare_letter_back(options))
     return fail(Errc::kInvalidArgument,
-                fmt::format("this dead letter has no key and no value, so it is not sent back: {}",
+                fmt::format("this dead-letter record has no key and no value, so it is not sent back: {}",
                             kWhyLettersAreBare));
   const TimestampMs now = session.now();
   TRIBUTARY_ASSIGN(const auto placed, place_again(session, topic, options));

@@ -37,7 +37,7 @@ schema::Type type_of_text(std::string_view text) {
 
 template <typename Options>
 Result<std::string> schema_body(const Options& options) {
-  if (options.subject.empty()) return fail(Errc::kInvalidArgument, "name a subject");
+  if (options.subject.empty()) return fail(Errc::kInvalidArgument, "specify a subject");
   if (!is_utf8(options.text)) return fail(Errc::kInvalidArgument, "the schema is not text in UTF-8");
   Json body = {{"schema", options.text},
                {"schemaType", schema::name_of(options.type ? *options.type : type_of_text(options.text))}};
@@ -77,7 +77,7 @@ void foresee_deletion(Session& session, const DeletedSchemas& deleted) {
         ask_numbers(session.registry(), version_path(deleted.subject, version) + "/referencedby");
     if (ids && !ids->empty())
       session.report.failure(fmt::format("{} version {}", deleted.subject, version),
-                             "the schemas with these ids refer to it: " + join(*ids, ", "));
+                             "the schemas with these IDs refer to it: " + join(*ids, ", "));
   }
   session.report.note(
       deleted.is_permanent
@@ -108,8 +108,8 @@ Result<SchemaSetting> change_setting(Session& session, const SettingRoute& route
                                      const SchemaSettingOptions& options) {
   const std::string value = to_upper(options.value);
   if (!value.empty() && std::ranges::count(route.values, value) == 0)
-    return fail(Errc::kInvalidArgument,
-                fmt::format("'{}' is none of {}", printable(options.value), fmt::join(route.values, ", ")));
+    return fail(Errc::kInvalidArgument, fmt::format("'{}' is not one of {}", printable(options.value),
+                                                    fmt::join(route.values, ", ")));
   if (options.reset && (options.subject.empty() || !value.empty()))
     return fail(Errc::kInvalidArgument, "a reset needs a subject, and takes no value");
   TRIBUTARY_ASSIGN(SchemaSetting before, ask_setting(session, route, options.subject));

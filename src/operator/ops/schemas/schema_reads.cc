@@ -136,7 +136,7 @@ Result<std::vector<SchemaVersion>> schema_versions(Session& session, const Schem
 
 Result<SchemaVersion> schema_get(Session& session, const SchemaGetOptions& options) {
   if (options.id >= 0) return get_by_id(session, options);
-  if (options.subject.empty()) return fail(Errc::kInvalidArgument, "name a subject or an id");
+  if (options.subject.empty()) return fail(Errc::kInvalidArgument, "specify a subject or a schema ID");
   const std::string path = version_path(options.subject, options.version);
   auto found = ask_schema_version(session.registry(), path);
   if (found || !options.deleted || found.error().code != Errc::kNotFound) return found;
@@ -165,7 +165,7 @@ Result<std::string> SchemaEncoder::encode(std::string_view json) const {
   schema::append_id(id_, bytes);
   if (const Status status = schema_->from_json(json, message_, bytes); !status)
     return fail(Errc::kInvalidArgument,
-                fmt::format("it does not fit schema {}: {}", id_, status.error().message));
+                fmt::format("it does not match schema {}: {}", id_, status.error().message));
   return std::string(as_text(bytes));
 }
 

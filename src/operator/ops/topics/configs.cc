@@ -274,7 +274,8 @@ Result<std::vector<ConfigOutcome>> alter_configs(Session& session,
   }
   if (!status) {
     session.report.end_early(status.error());
-    session.report.close_with(fmt::format("{} of {} resources answered", outcomes.size(), resources.size()));
+    session.report.close_with(
+        fmt::format("{} of {} resources were processed", outcomes.size(), resources.size()));
   }
   return outcomes;
 }

@@ -29,7 +29,7 @@ Status discount_leaving_replicas(Cluster& cluster, declared::Facts& facts) {
       if (known != facts.topics.end() && move.partition_index == 0)
         known->second.replicas = static_cast<int32_t>(move.replicas.size() - move.removing_replicas.size());
   }
-  return check_listed("the moves of partitions", moves->error_code);
+  return check_listed("the partition reassignments", moves->error_code);
 }
 
 Status add_declared_topics(Session& session, const config::Declarations& declarations,

@@ -20,7 +20,7 @@ Status await_mirror_record(Cluster& cluster, int32_t broker, const std::string& 
         read_config(cluster, {ConfigResource::Type::kBroker, std::to_string(broker)}, mirror_key(topic)));
     if (known == record) return {};
   } while (Cluster::pause(end));
-  return fail(Errc::kBusy, fmt::format("broker {} has not heard of the restore of {}", broker, topic));
+  return fail(Errc::kBusy, fmt::format("broker {} has not yet learned of the restore of {}", broker, topic));
 }
 
 }  // namespace

@@ -46,7 +46,7 @@ std::optional<std::string> compacted_letters_warning(Session& session, const std
   const auto policy = read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, "cleanup.policy");
   if (!policy || policy->find("compact") == std::string::npos) return std::nullopt;
   return fmt::format(
-      "warning: {} is compacted, so it keeps only the last dead letter of each key; set "
+      "warning: {} is compacted, so it keeps only the last dead-letter record for each key; set "
       "cleanup.policy=delete for it",
       topic);
 }

@@ -87,9 +87,9 @@ class ElectionResults {
  private:
   static std::string_view advice_on(wire::ErrorCode code) {
     if (code == wire::ErrorCode::kPreferredLeaderNotAvailable)
-      return "its first replica is not in sync; tributary cluster health says why";
+      return "its preferred replica is not in the ISR; tributary cluster health shows why";
     if (code == wire::ErrorCode::kEligibleLeadersNotAvailable)
-      return "no replica runs, or one is still starting; --dry-run shows which";
+      return "no replica is running, or one is still starting; --dry-run shows which";
     return {};
   }
 
@@ -198,7 +198,7 @@ Json to_json(const Elections& elections) {
 
 Result<std::optional<Elections>> topic_elect(Session& session, const TopicElectOptions& options) {
   if (options.all != options.topics.names.empty())
-    return fail(Errc::kInvalidArgument, "give either topics or --all");
+    return fail(Errc::kInvalidArgument, "specify either topics or --all");
   TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
   TRIBUTARY_ASSIGN(Metadata topics, options.all
                                         ? session.cluster().whole_metadata()
@@ -208,7 +208,7 @@ Result<std::optional<Elections>> topic_elect(Session& session, const TopicElectO
   if (partitions.empty()) {
     if (!session.report.failed())
       session.report.note(options.unclean ? "all these partitions have a leader"
-                                          : "all these partitions are led by their first replica");
+                                          : "all these partitions are led by their preferred replica");
     return Elections{};
   }
   if (options.unclean) await_candidates(session.cluster(), topics, partitions);

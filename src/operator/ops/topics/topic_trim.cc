@@ -80,7 +80,7 @@ Json to_json(const TrimmedPartition& partition) {
 Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOptions& options) {
   TRIBUTARY_ASSIGN(const OffsetBound bound, parse_offset_bound(options.offset, session.now()));
   if (bound.kind == OffsetBound::Kind::kTimestamp)
-    session.report.note("the records from " + describe_time(bound.value, session.now()) + " on are kept");
+    session.report.note("the records from " + describe_time(bound.value, session.now()) + " onward are kept");
   TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics.names, false));
   keep_partitions(session, topics, chosen);
@@ -90,7 +90,7 @@ Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOpt
     const bool is_refused = policy == "compact";
     if (is_refused)
       session.report.failure(topic.name, wire::ErrorCode::kPolicyViolation,
-                             "it is only compacted; add delete to its cleanup.policy first");
+                             "the topic is only compacted; add delete to its cleanup.policy first");
     return is_refused;
   });
   return plan(session, topics, bound);
@@ -110,15 +110,16 @@ void note_trimmed_records(Session& session, const std::vector<PlannedTrim>& trim
   note_unread_records(session, doomed);
   if (std::ranges::any_of(trims, [](const PlannedTrim& trim) { return trim.asked > 0; }))
     session.report.footnote(
-        "mirrors in other clusters would delete all earlier records too, even with a longer retention of "
-        "their own");
+        "mirrors in other clusters would delete all earlier records too, even with longer retention settings "
+        "of their own");
 }
 
 std::vector<TrimmedPartition> trim_partitions(Session& session, const std::vector<PlannedTrim>& trims) {
   std::vector<TrimmedPartition> trimmed;
   if (const Status sent = send_trims(session, trims, trimmed); !sent) {
     session.report.end_early(sent.error());
-    session.report.close_with(fmt::format("{} of {} partitions answered", trimmed.size(), trims.size()));
+    session.report.close_with(
+        fmt::format("{} of {} partitions were processed", trimmed.size(), trims.size()));
   }
   return trimmed;
 }

@@ -64,8 +64,9 @@ Result<std::optional<std::string>> find_overlooked(Cluster& cluster, const Metad
     return response.topics.empty() ? wire::ErrorCode::kNone : response.topics.front().error_code;
   };
   const auto unknown = [](std::string_view topic) {
-    return fail(Errc::kBusy,
-                fmt::format("no controller says whether {} exists; see: tributary cluster health", topic));
+    return fail(
+        Errc::kBusy,
+        fmt::format("no controller could confirm whether {} exists; see: tributary cluster health", topic));
   };
   const auto answer = cluster.ask_controller<wire::CreateTopicsResponse>(request, code_of);
   if (!answer)
@@ -154,7 +155,7 @@ Result<Metadata> confirmed_metadata(Cluster& cluster, const std::vector<std::str
     if (!overlooked) return known;
     if (!Cluster::pause(end))
       return fail(Errc::kBusy,
-                  fmt::format("{} exists, but the broker that was asked does not know it yet; try again",
+                  fmt::format("{} exists, but the queried broker does not have its metadata yet; try again",
                               *overlooked));
   }
 }

@@ -32,7 +32,7 @@ TransactionInfo to_transaction(const wire::DescribeTransactionsResponse::Transac
 
 tl::unexpected<Error> coordinator_fault(std::string_view who, wire::ErrorCode code) {
   return fail(Errc::kBusy,
-              fmt::format("cannot ask all transaction coordinators: {}: {}", who, describe(code, {})));
+              fmt::format("cannot query all transaction coordinators: {}: {}", who, describe(code, {})));
 }
 
 // The leader and its epoch, for each partition of __transaction_state.
@@ -85,10 +85,11 @@ Status check_ids_visible(Cluster& cluster) {
   TRIBUTARY_ASSIGN(const auto answer, cluster.ask<wire::DescribeTransactionsResponse>(kAnyBroker, request));
   for (const auto& one : answer->transaction_states) {
     if (one.error_code != wire::ErrorCode::kTransactionalIdAuthorizationFailed) continue;
-    return fail(Errc::kDenied,
-                describe(one.error_code, fmt::format("cannot tell which transactions hang, because this "
-                                                     "login lacks DESCRIBE on the transactional id '{}'",
-                                                     one.transactional_id)));
+    return fail(
+        Errc::kDenied,
+        describe(one.error_code, fmt::format("cannot determine which transactions are hanging, because this "
+                                             "principal lacks DESCRIBE on the transactional ID '{}'",
+                                             one.transactional_id)));
   }
   return {};
 }
@@ -157,7 +158,7 @@ Result<bool> is_copy_of_source(Cluster& cluster, const std::string& topic) {
 Result<TransactionInfo> describe_transaction(Cluster& cluster, const std::string& id) {
   const auto unknown = [&] {
     return fail(Errc::kNotFound,
-                fmt::format("there is no transactional id '{}'; see tributary txn list --all", id));
+                fmt::format("there is no transactional ID '{}'; see tributary txn list --all", id));
   };
   // The search for a coordinator would create the topic.
   TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::vector<std::string>{kTransactionState}));
@@ -174,7 +175,7 @@ Result<TransactionInfo> describe_transaction(Cluster& cluster, const std::string
   const wire::ErrorCode code = code_of(*answer);
   if (code == wire::ErrorCode::kTransactionalIdNotFound) return unknown();
   if (code != wire::ErrorCode::kNone)
-    return fail(Errc::kBusy, fmt::format("transactional id '{}': {}", id, describe(code, {})));
+    return fail(Errc::kBusy, fmt::format("transactional ID '{}': {}", id, describe(code, {})));
   TRIBUTARY_ASSIGN(const int32_t coordinator, cluster.coordinator(id, CoordinatorOf::kTransaction));
   return to_transaction(answer->transaction_states.front(), coordinator);
 }
@@ -189,7 +190,8 @@ Result<std::vector<TransactionInfo>> list_transactions(Cluster& cluster,
   }
   TRIBUTARY_ASSIGN(const CoordinatorEpochs after, find_coordinators(cluster));
   if (after != before)
-    return fail(Errc::kBusy, "a transaction coordinator has moved meanwhile; repeat the command");
+    return fail(Errc::kBusy,
+                "a transaction coordinator moved while the command was running; repeat the command");
   std::ranges::sort(all, {}, &TransactionInfo::id);
   return all;
 }
@@ -200,7 +202,7 @@ Result<std::vector<TransactionInfo>> list_reachable_transactions(
   auto whole = list_transactions(impatient, filter);
   if (whole || whole.error().code == Errc::kCancelled) return whole;
   TRIBUTARY_ASSIGN(const Metadata metadata, impatient.metadata(std::vector<std::string>{}));
-  session.report.failure("the list may lack transactions", whole.error().message);
+  session.report.failure("the list may be incomplete", whole.error().message);
   std::vector<TransactionInfo> some;
   for (const BrokerInfo& broker : metadata.brokers) {
     if (const Status added = add_transactions_of(impatient, broker.id, filter, some); !added)

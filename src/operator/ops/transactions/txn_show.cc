@@ -31,8 +31,8 @@ Result<std::vector<HangingTransaction>> list_hanging(Session& session, const Txn
   }
   if (const auto copied = std::ranges::count(judged, TxnVerdict::kCopied, &JudgedTransaction::verdict);
       copied > 0)
-    session.report.footnote(
-        fmt::format("open transactions in mirrors, which end at their source: {}", copied));
+    session.report.footnote(fmt::format(
+        "open transactions in mirror topics, which must be ended in the source cluster: {}", copied));
   return hanging;
 }
 

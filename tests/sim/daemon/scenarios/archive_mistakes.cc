@@ -140,12 +140,12 @@ void groups_before_records(Site& site) {
   says(site.attempt("group {}", restore), 1, {"lacks these topics", "orders"});
   deny("", stored_segments("orders").at(1));
   site.tool("{} orders", restore);
-  says(site.attempt("group {}", restore), 1, {"its restore has not ended"});
+  says(site.attempt("group {}", restore), 1, {"its restore has not finished"});
   admit_all();
   EVENTUALLY(!has(site.tool("link list"), "@archive"));
   const Json offsets = site.json("group {}", restore);
   EXPECT(offsets.size() == 1 && offsets[0].at("offset") == 200);
-  says(site.attempt("group {}", restore), 0, {"1 offsets stay as they are"});
+  says(site.attempt("group {}", restore), 0, {"1 offsets are unchanged"});
 }
 
 const Subject kSubject("archive-mistakes",

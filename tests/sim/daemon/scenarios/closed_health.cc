@@ -273,7 +273,7 @@ void dead_brokers_are_named_first(Site& site) {
   site.kill({2});
   os::sleep(10 * kSecond);
   const Outcome health = site.attempt("cluster health");
-  says(health, 1, {"cluster: the brokers 2,3 do not answer, "});
+  says(health, 1, {"cluster: the brokers 2,3 do not respond, "});
   EXPECT(!has(health.errors, "network") && !has(health.output, "; check the network"));
 }
 

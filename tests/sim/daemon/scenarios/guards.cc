@@ -30,7 +30,7 @@ void shorter_retention_is_counted(Site& site) {
   says(site.attempt("topic alter-config orders --set retention.bytes=0 --dry-run"), 0,
        {"about 120 of 120 records"});
   says(site.attempt("topic alter-config orders --append cleanup.policy=compact --dry-run"), 0,
-       {"from delete to delete,compact", "how many is unknown"});
+       {"from delete to delete,compact", "their number is unknown"});
   std::ofstream("orders.yaml") << "topics: {orders: {config: {retention.ms: 1m}}}";
   says(site.attempt("apply orders.yaml --dry-run"), 1, loss);
   const Json body = {{"set", {"retention.ms=1m"}}, {"dry_run", true}};
@@ -86,7 +86,7 @@ void what_cannot_be_counted_is_unknown(Site& site) {
   site.produce("single", Range{0, 10});
   site.stop({site.partition("single").leader});
   says(site.attempt("topic alter-config single --set retention.ms=1 --dry-run"), 0,
-       {"unknown for 1 partition"});
+       {"for 1 partition, it is unknown"});
 }
 
 void seeks_trims_and_deletions_are_counted(Site& site) {
@@ -145,9 +145,9 @@ void nodes_keep_their_user(Site& site) {
   std::ofstream("other.yaml") << "users: {node: {password: other}}";
   for (const char* change :
        {"user passwd node --generate", "user delete node", "apply other.yaml --passwords"}) {
-    says(site.attempt("{}", change), 1, {"node is the nodes' own user", "brokers 1, 2 and 3", "--force"});
-    says(site.attempt("{} --dry-run", change), 1, {"node is the nodes' own user"});
-    says(site.attempt("{} --dry-run --force", change), 0, {"node is the nodes' own user"});
+    says(site.attempt("{}", change), 1, {"node is the inter-broker user", "brokers 1, 2 and 3", "--force"});
+    says(site.attempt("{} --dry-run", change), 1, {"node is the inter-broker user"});
+    says(site.attempt("{} --dry-run --force", change), 0, {"node is the inter-broker user"});
   }
   site.tool("user passwd node --new-password-file node.password");
   site.tool("user passwd anna --generate");
@@ -155,7 +155,7 @@ void nodes_keep_their_user(Site& site) {
   EVENTUALLY(site.attempt("user passwd node --new-password-file node.password"));
   site.wait_until_healthy();
   site.stop({3});
-  says(site.attempt("user delete admin"), 1, {"may be the nodes' own user at broker 3"});
+  says(site.attempt("user delete admin"), 1, {"may be the inter-broker user of broker 3"});
   site.tool("user delete bert");
 }
 
@@ -168,7 +168,7 @@ void nodes_keep_their_rights(Site& site) {
       << "acls: [{principal: 'User:*', operations: read, topic: a, permission: deny}]";
   for (const char* change :
        {"acl add anna -o describe --cluster", "acl add node --deny -o all -t '*'", "apply denial.yaml"})
-    says(site.attempt("{}", change), 1, {"User:node is the nodes' own user", "--force"});
+    says(site.attempt("{}", change), 1, {"User:node is the inter-broker principal", "--force"});
   site.tool("acl add node anna -o all --cluster");
   says(site.attempt("acl remove node"), 1, {"CLUSTER_ACTION"});
   site.tool("acl remove node --force");
@@ -184,7 +184,7 @@ void rules_say_who_is_locked_out(Site& site) {
   site.form();
   site.tool("topic create orders -p 1");
   site.wait_until_healthy();
-  says(site.attempt("acl list"), 0, {"has no rules", "lets everybody do everything"});
+  says(site.attempt("acl list"), 0, {"has no ACLs", "allows every client to do everything"});
   EXPECT(produce_as(site, "anna") && produce_as(site, "bert"));
   const std::string suggested = "acl add User:anna --operation describe --topic orders --as-used";
   EXPECT(site.count_logs_with("to allow it: tributary " + suggested) > 0);
@@ -199,8 +199,8 @@ void rules_say_who_is_locked_out(Site& site) {
        {"on topic orders, User:anna would lose WRITE"});
   says(site.attempt("acl remove anna -o write --dry-run"), 0,
        {"on topic orders, User:anna would lose WRITE"});
-  says(site.attempt("acl remove anna --dry-run"), 0, {"topic orders would lose its last rule"});
-  says(site.attempt("acl add bert -o read -t orders --dry-run"), 0, {"nobody would lose a right"});
+  says(site.attempt("acl remove anna --dry-run"), 0, {"topic orders would lose its last ACL"});
+  says(site.attempt("acl add bert -o read -t orders --dry-run"), 0, {"nobody would lose a permission"});
 }
 
 void principals_mean_what_is_typed(Site& site) {
@@ -230,7 +230,7 @@ void check_asks_all_brokers(Site& site) {
   site.stop({3});
   site[3].settings[kAllowEveryone] = "true";
   site.start({3});
-  EVENTUALLY(has(site.via(1).attempt("{}", check).output, "allowed at broker 3"));
+  EVENTUALLY(has(site.via(1).attempt("{}", check).output, "allowed on broker 3"));
   says(site.via(2).attempt("{}", check), 1,
        {"the brokers disagree", "allow.everyone.if.no.acl.found=true at broker 3"});
 }

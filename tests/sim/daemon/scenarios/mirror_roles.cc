@@ -58,7 +58,7 @@ void failover_and_back_twice(Site& site) {
     os::sleep(6 * kSecond);  // the other link learns of it
     eu.produce("orders", Range{500, 550});
     seek(eu, "orders", std::ssize(all) + 40);
-    EVENTUALLY(says(eu.attempt("link failback centre --dry-run"), 0, {"group billing would go back"}));
+    EVENTUALLY(says(eu.attempt("link failback centre --dry-run"), 0, {"group billing would be rewound"}));
     eu.tool("link failback centre");
     EXPECT(eu.committed("billing", "orders") == std::ssize(all) - 1);
     eu.expect_records("orders", all);

@@ -52,7 +52,7 @@ void move_that_can_never_end(Site& site) {
   create(site, "lonely", "4");
   site.kill({4});
   site.wait_for_brokers(3);
-  says(site.attempt("broker decommission 4 --wait"), 1, {"lonely-0", "can never end"});
+  says(site.attempt("broker decommission 4 --wait"), 1, {"lonely-0", "cannot finish"});
   site.tool("topic elect lonely --unclean");
   site.tool("topic moves --wait");
   site.produce("lonely", Range{0, 10});

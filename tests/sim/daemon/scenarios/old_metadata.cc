@@ -35,7 +35,7 @@ void only_a_controller_knows_what_is_missing(Site& site) {
   says(site.attempt("topic delete 'no name' --if-exists"), 1, {"no name"});
   site.kill({2, 3});
   says(site.attempt("topic delete missing --if-exists --timeout 5s"), 1,
-       {"no controller says whether missing"});
+       {"no controller could confirm whether missing"});
 }
 
 void target_of_a_replay(Site& site) {

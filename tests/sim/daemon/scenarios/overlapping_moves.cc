@@ -47,7 +47,7 @@ void one_decommission_too_many(Site& site) {
   expect_three_replicas(site);
   EXPECT(std::ranges::count(ends, 0, &Outcome::code) < 4);
   for (int node = 3; const Outcome& done : ends) {
-    if (!done) says(done, 1, {fmt::format("cannot do without broker {}", node)});
+    if (!done) says(done, 1, {fmt::format("cannot be moved off broker {}", node)});
     EVENTUALLY(done ? is_empty(site, node) : site.broker(node).state == "RUNNING");
     ++node;
   }
@@ -82,7 +82,7 @@ void wait_for_a_topic_that_is_deleted(Site& site) {
   form(site, 4);
   site.stop({4});
   for (const auto& [topic, verb, said] :
-       {std::array{"gone", "delete", "was deleted"}, {"kept", "cancel-moves", "was cancelled"}}) {
+       {std::array{"gone", "delete", "was deleted"}, {"kept", "cancel-moves", "was canceled"}}) {
     site.tool("topic create {} -r 1", topic);
     os::Process& waiting = site.begin("topic reassign {} --to 4 --wait", topic);
     EVENTUALLY(!site.json("topic moves").empty());

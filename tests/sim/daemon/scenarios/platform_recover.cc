@@ -50,8 +50,8 @@ void region(Site& site) {
   platform.start_empty("eu");
   eu.produce("orders", Range{500, 510});
   eu.tool("topic alter-config orders -s segment.ms=7777777");
-  const Words losses{"orders: the archived configs replace segment.ms=7777777", "do not come back: gone",
-                     "begin empty: clicks", "their copied offsets pass them"};
+  const Words losses{"orders: the archived configs replace segment.ms=7777777", "are not restored: gone",
+                     "start empty: clicks", "their copied offsets skip them"};
   const Outcome dry = platform.run("recover", "eu --dry-run");
   says(dry, 0, losses);
   EXPECT(has(dry.output, "central/eu.orders: offsets 100 to 119") &&
@@ -72,7 +72,7 @@ void region(Site& site) {
   expect_no_leftovers(platform);
   platform.wait_until_archived("eu");
   const Outcome again = platform.run("recover", "eu");
-  says(again, 0, {"an earlier command has restored"});
+  says(again, 0, {"already restored by an earlier command"});
   EXPECT(has(again.output, "central/bids: offsets 100 to 119"));
   const Outcome leftovers = platform.run("leftovers", "eu");
   says(leftovers, 0, {"found 40 records"});
@@ -288,7 +288,7 @@ void record_without_a_key_in_a_compacted_topic(Site& site) {
   for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{10, 20});
   const std::string way_out =
       "topic alter-config bids -s cleanup.policy=delete -s retention.ms=-1 -s retention.bytes=-1";
-  says(platform.run("recover", "eu"), 1, {way_out, "the hold has ended"});
+  says(platform.run("recover", "eu"), 1, {way_out, "no longer awaiting recovery"});
   eu.produce("orders", Range{20, 30});
   platform.at("central").expect_records("eu.orders", Range{0, 30});
   says(platform.run("recover", "eu"), 1, {way_out});

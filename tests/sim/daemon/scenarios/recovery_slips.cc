@@ -36,7 +36,7 @@ void abandoned_command(Site& site) {
   eu.produce("orders", Range{110, 120});
   eu.expect_records("orders", Range{0, 120});
   says(platform.run("status"), 1, {"platform recover"});
-  says(platform.run("recover", "eu"), 0, {"back: 2 topics"});
+  says(platform.run("recover", "eu"), 0, {"restored: 2 topics"});
   platform.at("central").expect_records("eu.orders", Range{0, 120});
 }
 
@@ -348,7 +348,7 @@ void expired_and_trimmed_records_stay_away(Site& site) {
   platform.wait_until_archived("eu");
   platform.start_empty("eu");
   deny("GET", objects_of_hour("orders", 0).front());
-  says(platform.run("recover", "eu"), 0, {"back: 2 topics with 160 records"});
+  says(platform.run("recover", "eu"), 0, {"restored: 2 topics with 160 records"});
   EXPECT(eu.read("orders") == Words(Range{300, 400}) && eu.read("bids") == Words(Range{40, 100}));
   admit_all();
   platform.wait_until_archived("eu");

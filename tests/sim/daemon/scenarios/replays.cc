@@ -177,7 +177,7 @@ void transactions(Site& site) {
   teller.send("t", 4);
   says(site.attempt("consume t -o :end --read-committed"), 0, {"up to offset 5, where an open transaction"});
   says(site.attempt("replay t --into u --dry-run"), 0, {"open transaction at offset 5"});
-  const Words held = {"an open transaction holds them back"};
+  const Words held = {"the records are not readable until an open transaction ends"};
   EXPECT(search(site, "t", {{"to", "now"}}) == Hits{{1, 0}, 2, held});
   for (const char* mode : {"count", "dead_letters"})
     EXPECT(search(site, "t", {{"mode", mode}}) == Hits{{}, 2, held});
@@ -189,9 +189,9 @@ void rules(Site& site) {
   write_keys(site, "letters", {{"a", 1}, {"b", 2}},
              "-H __streams.errors.topic=orders -H __streams.errors.partition=4");
   write_keys(site, "letters", {{"c", 3}});
-  replay(site, "letters", "orders", "", "that its headers name");
+  replay(site, "letters", "orders", "", "given in its headers");
   EXPECT(places(site, "orders") == Places{{"a", 4}, {"b", 4}, {"c", 3}});
-  replay(site, "orders", "same", "--partition-by source", "that it came from");
+  replay(site, "orders", "same", "--partition-by source", "same partition number");
   EXPECT(places(site, "same") == places(site, "orders"));
 
   for (const auto& [topic, hash] : {std::pair("java", "murmur2"), std::pair("kcat", "crc32")}) {
@@ -207,7 +207,7 @@ void rules(Site& site) {
     }
   }
   site.tool("topic create empty -p 4");
-  replay(site, "kcat", "empty", "", "fits the newest records of kcat");
+  replay(site, "kcat", "empty", "", "matches the newest records of kcat");
   EXPECT(places(site, "empty") == twice(keys_by_crc32(4)));
   Json again = Json::parse(R"({"key": "a", "from_topic": "letters", "from_partition": 2})");
   EXPECT(post(site, "orders", "records", again).at("result").at("partition") == 2);
@@ -224,11 +224,12 @@ void hashes_that_do_not_fit(Site& site) {
   const auto expect_warning = [&](const char* source, const char* target, std::string_view warning) {
     for (const std::string& said : {site.attempt("replay {} --into {} --dry-run", source, target).errors,
                                     try_to_send(site, source, target, "a").dump()})
-      EXPECT(has(said, warning) && has(said, "may get another partition") == !warning.empty());
+      EXPECT(has(said, warning) && has(said, "may go to a different partition") == !warning.empty());
   };
-  expect_warning("single", "other", "no known hash fits the newest records of other");
-  expect_warning("kcat", "java", "crc32 fits the newest records of kcat, but murmur2 fits those of java");
-  expect_warning("kcat", "other", "no known hash fits those of other");
+  expect_warning("single", "other", "no known hash matches the newest records of other");
+  expect_warning("kcat", "java",
+                 "crc32 matches the newest records of kcat, but murmur2 matches those of java");
+  expect_warning("kcat", "other", "no known hash matches those of other");
   expect_warning("kcat", "kcat2", "");
   expect_warning("single", "java", "");
 }

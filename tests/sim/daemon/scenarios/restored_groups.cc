@@ -66,7 +66,7 @@ void namesakes(Site& site) {
   EVENTUALLY(offset_of(site, "both") == -1 && offset_of(site, "first") == -1);
   site.tool("topic create orders -p 1");
   site.produce("orders", Range{0, 200});
-  says(site.attempt("group restore"), 1, {"other topics with these names: orders"});
+  says(site.attempt("group restore"), 1, {"different topics with the same names: orders"});
   for (const char* group : {"both", "second"}) seek(site, group, 95);
   wait_for_archive(site);
   site.tool("topic delete orders");
@@ -96,7 +96,7 @@ void consumers_that_ran_meanwhile(Site& site) {
   site.tool("restore orders");
   EVENTUALLY(!has(site.tool("link list"), "@archive"));
   seek(site, "early", 100);
-  says(site.attempt("restore orders --wait"), 1, {"give it offset 40", "committed here: early"});
+  says(site.attempt("restore orders --wait"), 1, {"set offset 40", "committed here: early"});
 }
 
 // The second cluster is lost before "early" has got its offset again.
@@ -114,7 +114,7 @@ void two_losses(Site& site) {
   wait_for_archive(site);
   site.kill({2});
   site.start_alone(3);
-  says(site.attempt("restore --all"), 0, {"the hold has ended"});
+  says(site.attempt("restore --all"), 0, {"no longer awaiting recovery"});
   EXPECT(offset_of(site, "early") == 40 && offset_of(site, "late") == 120);
   site.expect_records("orders", Range{0, 150});
 }

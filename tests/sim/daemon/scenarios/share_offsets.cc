@@ -80,7 +80,7 @@ void start_with_letters(Site& site) {
 
 void send_letters_back(const Operator& site) {
   says(site.attempt("replay dlq.jobs --into jobs --wait"), 1,
-       {"1 dead letter without key and value cannot be sent back"});
+       {"1 dead-letter record without a key or value cannot be sent back"});
   site.expect_records("jobs", {"whole"});
 }
 
@@ -318,7 +318,7 @@ void start_is_beyond_the_recovered_records(Site& site) {
   os::sleep(10 * kSecond);
   start_empty(site, platform, "eu");
   eu.produce("jobs", Range{500, 530});
-  says(platform.run("recover", "eu"), 0, {"gets that instead of 120"});
+  says(platform.run("recover", "eu"), 0, {"gets that offset instead of 120"});
   Worker second(connect_to(site, 1));
   expect_jobs(second, Range{500, 530});
 }

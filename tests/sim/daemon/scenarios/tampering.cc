@@ -159,8 +159,8 @@ class Tampering {
     std::string down;
     if (RE2::PartialMatch(health.errors, R"(cluster: node (\d) does not \w+ node (\d))", &one, &other)) {
       if (touched_.contains(one) || touched_.contains(other)) return;
-    } else if (RE2::PartialMatch(health.errors, R"(cluster: (?:the )?brokers? ([\d,]+) do(?:es)? not answer)",
-                                 &down)) {
+    } else if (RE2::PartialMatch(health.errors,
+                                 R"(cluster: (?:the )?brokers? ([\d,]+) do(?:es)? not respond)", &down)) {
       const auto is_down = [&](char id) { return id == ',' || site_.status(id - '0', "/servingz") != 200; };
       if (std::ranges::all_of(down, is_down)) return;
     } else if (has(health.errors, "cannot reach a broker") && !serves()) {
