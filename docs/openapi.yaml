@@ -3,10 +3,11 @@ info:
   title: The HTTP API of Tributary
   version: '1'
   description: |
-    The admin port of every broker serves these routes. reference/http-api.md explains the conventions, and operate/admin-port.md the logins.
-    Each answer is described as it is without `?report=true`. With it, that answer is the `result` of a Report.
-    Later versions may add fields to answers. Integers have 64 bits, and times in answers are milliseconds since 1970.
-    Those with the format int64 may be too large for a JavaScript number.
+    Every broker serves these routes on its admin port. reference/http-api.md explains the conventions, and operate/admin-port.md
+    explains authentication. Each response is documented as it is returned without `?report=true`. With that option, the documented
+    response becomes the `result` of a Report.
+    Later versions may add fields to responses. Integers have 64 bits, and times in responses are milliseconds since the Unix epoch.
+    Integers with the format int64 may be too large for a JavaScript number.
 servers:
   - {url: 'http://localhost:9644'}
 security: [{login: []}, {}]
@@ -17,7 +18,7 @@ paths:
     get:
       operationId: getSession
       tags: [cluster]
-      summary: Who the caller is, and what this node offers
+      summary: Get the caller's identity and this node's capabilities
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Session'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -27,7 +28,7 @@ paths:
     get:
       operationId: getActivity
       tags: [cluster]
-      summary: Traffic and latency over time
+      summary: Get traffic and latency over time
       parameters:
         - {name: minutes, in: query, schema: {type: integer, minimum: 1, maximum: 30, default: 15}}
       responses:
@@ -39,7 +40,7 @@ paths:
     get:
       operationId: getCluster
       tags: [cluster]
-      summary: The brokers and features of the cluster
+      summary: Get the brokers and features of the cluster
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Cluster'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -49,8 +50,8 @@ paths:
     get:
       operationId: getHealth
       tags: [cluster]
-      summary: What is wrong, and what to do
-      description: The status is 200 also if the cluster is not healthy.
+      summary: Get the cluster's health problems and suggested fixes
+      description: The status is 200 even if the cluster is not healthy.
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -60,7 +61,7 @@ paths:
     get:
       operationId: getQuorum
       tags: [cluster]
-      summary: The nodes that have a copy of the metadata log
+      summary: Describe the controller quorum and the replicas of the metadata log
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Quorum'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -70,7 +71,7 @@ paths:
     post:
       operationId: addVoter
       tags: [cluster]
-      summary: Give a controller a vote
+      summary: Add a controller to the quorum as a voter
       requestBody:
         required: true
         content:
@@ -81,7 +82,7 @@ paths:
               required: [node, address]
               properties:
                 node: {type: integer}
-                address: {type: string, description: 'Of its controller listener, as host:port.'}
+                address: {type: string, description: 'The address of its controller listener, as host:port.'}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/VoterChange'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -91,7 +92,7 @@ paths:
     delete:
       operationId: removeVoter
       tags: [cluster]
-      summary: Take the vote of a controller
+      summary: Remove a voter from the controller quorum
       requestBody:
         content:
           application/json:
@@ -99,7 +100,7 @@ paths:
               allOf: [{$ref: '#/components/schemas/Change'}]
               type: object
               properties:
-                directory_id: {type: string, description: If the node has several.}
+                directory_id: {type: string, description: Selects the voter if the node has several.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/VoterChange'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -119,12 +120,12 @@ paths:
     get:
       operationId: canStop
       tags: [brokers]
-      summary: Whether this node can stop without harm, and would come back
+      summary: Check whether a node can stop safely and restart
       parameters:
-        - {name: no_start_check, in: query, description: Do not ask whether it would come back., schema: {type: boolean}}
+        - {name: no_start_check, in: query, description: Skips the check that the node can restart., schema: {type: boolean}}
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/StopVerdict'}}}}
-        '409': {description: It cannot., content: {application/json: {schema: {$ref: '#/components/schemas/StopVerdict'}}}}
+        '409': {description: The node cannot stop safely., content: {application/json: {schema: {$ref: '#/components/schemas/StopVerdict'}}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/brokers/{node}/drain:
@@ -132,7 +133,7 @@ paths:
     post:
       operationId: drainBroker
       tags: [brokers]
-      summary: Let other brokers lead, and keep new replicas away
+      summary: Move leadership off a broker, and place no new replicas on it
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/Change'}}
@@ -145,7 +146,7 @@ paths:
     post:
       operationId: undrainBroker
       tags: [brokers]
-      summary: End a drain
+      summary: Stop draining a broker
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/Change'}}
@@ -158,8 +159,8 @@ paths:
     post:
       operationId: decommissionBroker
       tags: [brokers]
-      summary: Move all replicas to other brokers
-      description: When the moves have ended, stop the broker and send this again. That removes it.
+      summary: Move all replicas of a broker to other brokers
+      description: When the replicas have moved, stop the broker and repeat this request to remove it from the cluster.
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/Change'}}
@@ -172,7 +173,7 @@ paths:
     post:
       operationId: replaceBroker
       tags: [brokers]
-      summary: Move all replicas to one other broker
+      summary: Move all replicas of a broker to one other broker
       requestBody:
         required: true
         content:
@@ -192,14 +193,14 @@ paths:
     get:
       operationId: getBrokerSettings
       tags: [brokers]
-      summary: The settings of a broker, or the defaults of all
+      summary: Get the settings of a broker, or the cluster-wide defaults
       responses:
         '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DescribedSetting'}}}}}
         default: {$ref: '#/components/responses/Error'}
     patch:
       operationId: changeBrokerSettings
       tags: [brokers]
-      summary: Set or unset settings, but not both at once
+      summary: Set or unset broker settings, but not both in one request
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/SettingsChange'}}
@@ -212,7 +213,7 @@ paths:
     post:
       operationId: reassign
       tags: [brokers]
-      summary: Spread the replicas, or change their number
+      summary: Rebalance replicas, or change the replication factor
       requestBody:
         content:
           application/json:
@@ -221,7 +222,7 @@ paths:
               type: object
               properties:
                 replicas: {type: integer}
-                to: {type: string, description: 'The brokers, such as `1,2,4`.'}
+                to: {type: string, description: 'The target brokers, such as `1,2,4`.'}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Move'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -231,7 +232,7 @@ paths:
     get:
       operationId: listMoves
       tags: [brokers]
-      summary: The moves of replicas that are under way
+      summary: List the partition reassignments in progress
       responses:
         '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/RunningMove'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -241,7 +242,7 @@ paths:
     post:
       operationId: cancelMoves
       tags: [brokers]
-      summary: Go back to the replicas from before a move
+      summary: Cancel reassignments and restore the previous replicas
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/PartitionChoice'}}
@@ -254,7 +255,7 @@ paths:
     post:
       operationId: elect
       tags: [brokers]
-      summary: Move leaders back to their first replica
+      summary: Elect the preferred replicas as partition leaders
       requestBody:
         content:
           application/json:
@@ -262,7 +263,7 @@ paths:
               allOf: [{$ref: '#/components/schemas/PartitionChoice'}]
               type: object
               properties:
-                unclean: {type: boolean, description: Gives partitions without a leader one that may lack records.}
+                unclean: {type: boolean, description: 'Elects leaders for leaderless partitions, even if records may be lost.'}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: [array, 'null'], items: {$ref: '#/components/schemas/ElectionOrPreview'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -300,7 +301,7 @@ paths:
                 name: {type: string}
                 partitions: {type: integer}
                 replicas: {type: integer}
-                configs: {type: array, items: {type: string}, description: Each is `NAME=VALUE`.}
+                configs: {type: array, items: {type: string}, description: Each item is `NAME=VALUE`.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/CreatedTopic'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -313,7 +314,7 @@ paths:
     get:
       operationId: getTopic
       tags: [topics]
-      summary: A topic with all its partitions and settings
+      summary: Describe a topic with its partitions and settings
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Topic'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -360,7 +361,7 @@ paths:
               type: object
               required: [total]
               properties:
-                total: {type: integer, minimum: 1, description: The number after the change.}
+                total: {type: integer, minimum: 1, description: The number of partitions after the change.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/NamedOutcome'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -373,7 +374,7 @@ paths:
     get:
       operationId: getTopicSettings
       tags: [topics]
-      summary: The settings of a topic, with the defaults
+      summary: Get the settings of a topic, including defaults
       responses:
         '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DescribedSetting'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -405,8 +406,8 @@ paths:
               type: object
               required: [offset]
               properties:
-                offset: {type: string, description: 'The first one to keep: a number, `end` or `@TIME`.'}
-                partitions: {type: string, description: 'Such as `0,1`; by default all.'}
+                offset: {type: string, description: 'The first offset to keep: a number, `end` or `@TIME`.'}
+                partitions: {type: string, description: 'A list such as `0,1`. The default is all partitions.'}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/TrimmedPartition'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -419,7 +420,7 @@ paths:
     get:
       operationId: getClients
       tags: [topics]
-      summary: The groups that read a topic, and its producers of the last 15 minutes
+      summary: List the consumer groups of a topic, and its producers in the last 15 minutes
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/TopicClients'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -432,7 +433,7 @@ paths:
     get:
       operationId: getRecords
       tags: [records]
-      summary: Search, with the options in the query
+      summary: Search records, with the options in the query string
       parameters:
         - {name: order, in: query, schema: {$ref: '#/components/schemas/Selection/properties/order'}}
         - {name: partitions, in: query, schema: {$ref: '#/components/schemas/Selection/properties/partitions'}}
@@ -468,7 +469,7 @@ paths:
     post:
       operationId: search
       tags: [records]
-      summary: Search for a bounded time
+      summary: Search records for a limited time, and return a cursor to continue
       description: The user needs READ on the topic. See reference/http-api.md#search.
       requestBody:
         content:
@@ -486,21 +487,21 @@ paths:
       operationId: export
       tags: [records]
       summary: Export whole records
-      description: The user needs READ on the topic. `admin.export.enable=false` turns this off.
+      description: The user needs READ on the topic. `admin.export.enable=false` disables this route.
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/Selection'}}
       responses:
         '200':
-          description: JSON lines, as from `tributary consume --output json`. They are never wrapped in a Report.
+          description: JSON lines, as printed by `tributary consume --output json`. They are never wrapped in a Report.
           headers:
-            X-Tributary-Cursor: {schema: {type: string}, description: Absent at the end.}
-            X-Tributary-Records: {schema: {type: integer}, description: The lines of this answer.}
-            X-Tributary-Remaining: {schema: {type: integer}, description: Offsets that are still to scan.}
+            X-Tributary-Cursor: {schema: {type: string}, description: The cursor for the next request. Absent when the export is complete.}
+            X-Tributary-Records: {schema: {type: integer}, description: The number of records in this response.}
+            X-Tributary-Remaining: {schema: {type: integer}, description: The number of offsets that remain to be scanned.}
             X-Tributary-Uncounted-Partitions:
               schema: {type: string}
-              description: 'Partitions that are still to scan, too, but whose leader could not be asked for offsets, such as `2,4`. Absent if there are none.'
-            X-Tributary-Unscanned: {schema: {type: integer}, description: Offsets that were left out.}
+              description: Partitions that remain to be scanned, but whose leader could not be queried for offsets, such as `2,4`. Absent if there are none.
+            X-Tributary-Unscanned: {schema: {type: integer}, description: The number of offsets that were skipped.}
           content: {application/octet-stream: {}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -512,8 +513,8 @@ paths:
     get:
       operationId: getRecord
       tags: [records]
-      summary: One whole record
-      description: It needs the same as an export.
+      summary: Get one whole record
+      description: The requirements are the same as for an export.
       parameters:
         - {name: partition, in: query, required: true, schema: {type: integer}}
         - {name: offset, in: query, required: true, schema: {$ref: '#/components/schemas/Int64'}}
@@ -530,13 +531,13 @@ paths:
       operationId: downloadField
       tags: [records]
       summary: Download the key or the value of one record
-      description: It needs the same as an export.
+      description: The requirements are the same as for an export.
       parameters:
         - {name: partition, in: query, required: true, schema: {type: integer}}
         - {name: offset, in: query, required: true, schema: {$ref: '#/components/schemas/Int64'}}
         - {name: field, in: query, schema: {type: string, enum: [key, value], default: value}}
       responses:
-        '200': {description: The bytes., content: {application/octet-stream: {}}}
+        '200': {description: The raw bytes of the key or value., content: {application/octet-stream: {}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/subjects:
@@ -545,14 +546,14 @@ paths:
       operationId: listSubjects
       tags: [schemas]
       summary: List the subjects of the schema registry
-      description: It leaves out those for which the user lacks DESCRIBE on the topic `@schema:SUBJECT`. Who may read or write a topic may also list and read its subjects.
+      description: A subject is omitted if the user lacks DESCRIBE on the topic `@schema:SUBJECT`. A user who can read or write a topic can also list and read its subjects.
       parameters:
         - {$ref: '#/components/parameters/q'}
         - {$ref: '#/components/parameters/descending'}
         - {$ref: '#/components/parameters/offset'}
         - {$ref: '#/components/parameters/limit'}
         - {name: sort, in: query, schema: {type: string, enum: [name]}}
-        - {name: deleted, in: query, schema: {type: boolean}, description: Includes what is softly deleted.}
+        - {name: deleted, in: query, schema: {type: boolean}, description: Includes soft-deleted subjects.}
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/SubjectPage'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -565,10 +566,10 @@ paths:
     get:
       operationId: getSubject
       tags: [schemas]
-      summary: A subject with its settings and its last 200 versions
+      summary: Describe a subject with its settings and its last 200 versions
       description: The user needs READ on the topic `@schema:SUBJECT`.
       parameters:
-        - {name: deleted, in: query, schema: {type: boolean}, description: Includes what is softly deleted.}
+        - {name: deleted, in: query, schema: {type: boolean}, description: Includes soft-deleted versions.}
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Subject'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -592,11 +593,11 @@ paths:
     get:
       operationId: diffSchemas
       tags: [schemas]
-      summary: The lines of two versions
+      summary: Compare two versions of a subject line by line
       description: The user needs READ on the topic `@schema:SUBJECT`.
       parameters:
-        - {name: from, in: query, schema: {type: integer}, description: By default the version before `to`.}
-        - {name: to, in: query, schema: {type: integer}, description: By default the latest version.}
+        - {name: from, in: query, schema: {type: integer}, description: The default is the version before `to`.}
+        - {name: to, in: query, schema: {type: integer}, description: The default is the latest version.}
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/SchemaDiff'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -609,7 +610,7 @@ paths:
     post:
       operationId: registerSchema
       tags: [schemas]
-      summary: Register a version; the dry run checks its compatibility
+      summary: Register a schema version, or check its compatibility with a dry run
       description: The user needs WRITE on the topic `@schema:SUBJECT`, and READ for the subjects of its references.
       requestBody:
         content:
@@ -626,7 +627,7 @@ paths:
     put:
       operationId: setCompatibility
       tags: [schemas]
-      summary: Set the level of compatibility
+      summary: Set the compatibility level of a subject
       description: The user needs ALTER_CONFIGS on the topic `@schema:SUBJECT`.
       requestBody:
         content:
@@ -643,7 +644,7 @@ paths:
     put:
       operationId: setMode
       tags: [schemas]
-      summary: Set the mode
+      summary: Set the mode of a subject
       description: The user needs ALTER_CONFIGS on the topic `@schema:SUBJECT`.
       requestBody:
         content:
@@ -659,10 +660,10 @@ paths:
     get:
       operationId: getSchema
       tags: [schemas]
-      summary: A version that has the schema with this id
+      summary: Get a subject version by its schema ID
       description: The user needs READ on the topic `@schema:SUBJECT`.
       parameters:
-        - {name: subject, in: query, schema: {type: string}, description: Is preferred if several have the id.}
+        - {name: subject, in: query, schema: {type: string}, description: The subject to prefer if several have this schema ID.}
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/SchemaVersion'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -679,8 +680,8 @@ paths:
         - {$ref: '#/components/parameters/offset'}
         - {$ref: '#/components/parameters/limit'}
         - {name: sort, in: query, schema: {type: string, enum: [name, state, lag, lag_seconds]}}
-        - {name: state, in: query, schema: {type: string}, description: Such as `Stable`.}
-        - {name: activity, in: query, schema: {type: boolean}, description: Adds the lag and its reason.}
+        - {name: state, in: query, schema: {type: string}, description: 'A group state, such as `Stable`.'}
+        - {name: activity, in: query, schema: {type: boolean}, description: Adds the lag and its cause.}
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/GroupPage'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -693,7 +694,7 @@ paths:
     get:
       operationId: getGroup
       tags: [groups]
-      summary: A group with its members and offsets
+      summary: Describe a group with its members and offsets
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Group'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -716,9 +717,23 @@ paths:
     get:
       operationId: getLag
       tags: [groups]
-      summary: The lag of a group over time, or null if it was not measured
+      summary: Get the lag of a group over time, or null if it was not measured
       responses:
         '200': {description: Found., content: {application/json: {schema: {anyOf: [{$ref: '#/components/schemas/Lag'}, {type: 'null'}]}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/groups/{group}/in-flight:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getRecordsInFlight
+      tags: [groups]
+      summary: Get the locks and delivery counts of a share group
+      description: Lists only the partitions that members of the group are using. The user also needs DESCRIBE on the cluster.
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/RecordsInFlight'}}}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/groups/{group}/offsets:
@@ -729,8 +744,8 @@ paths:
     delete:
       operationId: deleteOffsets
       tags: [groups]
-      summary: Delete the offsets of topics that no member reads
-      description: A share group must have no members, and takes only whole topics.
+      summary: Delete a group's offsets for topics that no member consumes
+      description: A share group must have no members, and its offsets can be deleted only for whole topics.
       requestBody:
         content:
           application/json:
@@ -739,7 +754,7 @@ paths:
               type: object
               required: [topics]
               properties:
-                topics: {type: array, items: {type: string}, description: 'Each is `TOPIC` or `TOPIC:0,1`.'}
+                topics: {type: array, items: {type: string}, description: 'Each item is `TOPIC` or `TOPIC:0,1`.'}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DeletedOffset'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -752,8 +767,8 @@ paths:
     post:
       operationId: seek
       tags: [groups]
-      summary: Move the offsets of a group without members
-      description: Give one of `to`, `to_offset` and `shift_by`.
+      summary: Reset the offsets of a group that has no members
+      description: Specify one of `to`, `to_offset` and `shift_by`.
       requestBody:
         content:
           application/json:
@@ -763,9 +778,9 @@ paths:
               properties:
                 to: {type: string, description: '`start`, `end` or `@TIME`.'}
                 to_offset: {$ref: '#/components/schemas/Int64'}
-                shift_by: {type: string, description: Such as `-10`.}
-                share: {type: boolean, description: A group that does not exist becomes a share group.}
-                topics: {type: array, items: {type: string}, description: 'Each is `TOPIC` or `TOPIC:0,1`.'}
+                shift_by: {type: string, description: 'A number of offsets, such as `-10`.'}
+                share: {type: boolean, description: Creates the group as a share group if it does not exist.}
+                topics: {type: array, items: {type: string}, description: 'Each item is `TOPIC` or `TOPIC:0,1`.'}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MovedOffset'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -778,14 +793,14 @@ paths:
     get:
       operationId: getGroupSettings
       tags: [groups]
-      summary: The settings of a group, which need not exist yet
+      summary: Get the settings of a group, even if it does not exist yet
       responses:
         '200': {description: Found., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DescribedSetting'}}}}}
         default: {$ref: '#/components/responses/Error'}
     patch:
       operationId: changeGroupSettings
       tags: [groups]
-      summary: Set or unset settings, but not both at once
+      summary: Set or unset group settings, but not both in one request
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/SettingsChange'}}
@@ -798,7 +813,7 @@ paths:
     get:
       operationId: listTransactions
       tags: [groups]
-      summary: The transactions that are open or hang
+      summary: List open and hanging transactions
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Transactions'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -809,7 +824,7 @@ paths:
       operationId: abortTransaction
       tags: [groups]
       summary: Abort a transaction
-      description: Give either `id`, or `topic` and `partition` for transactions that hang.
+      description: Specify either `id` or, for hanging transactions, `topic` and `partition`.
       requestBody:
         content:
           application/json:
@@ -818,7 +833,7 @@ paths:
               type: object
               properties:
                 id: {type: string}
-                fence: {type: boolean, description: Also if no transaction is open.}
+                fence: {type: boolean, description: Fences the producer even if no transaction is open.}
                 topic: {type: string}
                 partition: {type: integer}
                 producer_id: {$ref: '#/components/schemas/Int64'}
@@ -844,7 +859,7 @@ paths:
     get:
       operationId: getLink
       tags: [links]
-      summary: A link with its definition and partitions
+      summary: Describe a link with its definition and partitions
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Link'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -912,7 +927,7 @@ paths:
     post:
       operationId: promote
       tags: [links]
-      summary: Copy what the source has, then make mirrors writable
+      summary: Finish copying from the source cluster, then make mirrors writable
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
@@ -928,7 +943,7 @@ paths:
     post:
       operationId: failover
       tags: [links]
-      summary: Make mirrors writable without the source
+      summary: Make mirrors writable without waiting for the source cluster
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
@@ -944,7 +959,7 @@ paths:
     post:
       operationId: failback
       tags: [links]
-      summary: Turn topics back into mirrors, and delete what only they have
+      summary: Turn topics back into mirrors, deleting the records that the source lacks
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
@@ -960,7 +975,7 @@ paths:
     post:
       operationId: waive
       tags: [links]
-      summary: Stop waiting for a dead source, or for topics that it has deleted
+      summary: Stop waiting for a lost source cluster, or for topics that it has deleted
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/Change'}}
@@ -975,7 +990,7 @@ paths:
     post:
       operationId: rewind
       tags: [links]
-      summary: Let a flow that gathers read its sources again
+      summary: Rewind an aggregation flow so that it rereads its source topics
       requestBody:
         content:
           application/json:
@@ -985,7 +1000,7 @@ paths:
               properties:
                 flow: {type: string}
                 to_time: {$ref: '#/components/schemas/Time'}
-                to_offset: {type: string, description: Such as `earliest`. In place of `to_time`.}
+                to_offset: {type: string, description: An offset such as `earliest`. Use it instead of `to_time`.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Rewind'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1007,14 +1022,14 @@ paths:
               properties:
                 topic: {type: string}
                 into: {type: string}
-                name: {type: string, description: Of the link that copies.}
+                name: {type: string, description: The name of the link that copies the records.}
                 from: {$ref: '#/components/schemas/Time'}
                 to: {$ref: '#/components/schemas/Time'}
                 filter: {type: string}
                 partitions: {type: array, items: {type: integer}}
                 keep_timestamps: {type: boolean}
-                partition_by: {type: string, enum: [headers, source, key], description: By default the first rule that applies.}
-                partitioner: {type: string, enum: [murmur2, crc32], description: By default the hash that fits the target's records.}
+                partition_by: {type: string, enum: [headers, source, key], description: 'By default, the first rule that applies is used.'}
+                partitioner: {type: string, enum: [murmur2, crc32], description: The default is the hash function that matches the target topic's records.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {$ref: '#/components/schemas/Replay'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1024,7 +1039,7 @@ paths:
     get:
       operationId: getArchive
       tags: [archive]
-      summary: How far the archive is behind, and its faults
+      summary: Get the lag and the errors of the archive
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Archive'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1034,7 +1049,7 @@ paths:
     get:
       operationId: listArchivedTopics
       tags: [archive]
-      summary: The names of the topics in the archive
+      summary: List the topics in the archive
       responses:
         '200': {description: Found., content: {application/json: {schema: {type: array, items: {type: string}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1047,7 +1062,7 @@ paths:
     get:
       operationId: getTimeline
       tags: [archive]
-      summary: Where the records of a topic are, over time
+      summary: Get where the records of a topic are stored, by time
       responses:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Timeline'}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1057,7 +1072,7 @@ paths:
     post:
       operationId: restore
       tags: [archive]
-      summary: Create topics again from the archive
+      summary: Restore topics from the archive
       requestBody:
         content:
           application/json:
@@ -1068,7 +1083,7 @@ paths:
                 topics: {type: array, items: {type: string}}
                 all: {type: boolean}
                 into: {type: string}
-                cluster: {type: string, description: The id of the cluster that archived them.}
+                cluster: {type: string, description: The ID of the cluster that archived the topics.}
                 topic_id: {type: string}
                 from: {$ref: '#/components/schemas/Time'}
                 to: {$ref: '#/components/schemas/Time'}
@@ -1083,7 +1098,7 @@ paths:
     get:
       operationId: listUsers
       tags: [security]
-      summary: List the users of SCRAM
+      summary: List SCRAM users
       parameters:
         - {$ref: '#/components/parameters/q'}
         - {$ref: '#/components/parameters/descending'}
@@ -1148,8 +1163,8 @@ paths:
     get:
       operationId: listRules
       tags: [security]
-      summary: List access rules
-      description: The status is 409 if the cluster has no access control.
+      summary: List ACLs
+      description: The status is 409 if authorization is not enabled in the cluster.
       parameters:
         - {$ref: '#/components/parameters/q'}
         - {$ref: '#/components/parameters/descending'}
@@ -1162,7 +1177,7 @@ paths:
     post:
       operationId: addRules
       tags: [security]
-      summary: Add access rules
+      summary: Add ACLs
       requestBody:
         content:
           application/json:
@@ -1171,7 +1186,7 @@ paths:
               type: object
               properties:
                 deny: {type: boolean}
-                as_used: {type: boolean, description: Also allow what the principals do with these resources only by `allow.everyone.if.no.acl.found`.}
+                as_used: {type: boolean, description: Also allows the principals' current uses of these resources that depend on `allow.everyone.if.no.acl.found`.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Rule'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1181,7 +1196,7 @@ paths:
     post:
       operationId: removeRules
       tags: [security]
-      summary: Remove access rules
+      summary: Remove ACLs
       requestBody:
         content:
           application/json:
@@ -1189,8 +1204,8 @@ paths:
               allOf: [{$ref: '#/components/schemas/RuleChoice'}, {$ref: '#/components/schemas/Change'}, {$ref: '#/components/schemas/Force'}]
               type: object
               properties:
-                allow: {type: boolean, description: Only rules that allow.}
-                deny: {type: boolean, description: Only rules that deny.}
+                allow: {type: boolean, description: Removes only ALLOW ACLs.}
+                deny: {type: boolean, description: Removes only DENY ACLs.}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Rule'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -1200,7 +1215,7 @@ paths:
     get:
       operationId: checkRights
       tags: [security]
-      summary: What the brokers would decide for one principal
+      summary: Check what the brokers would authorize for one principal
       parameters:
         - {name: principals, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/principals'}}
         - {name: operations, in: query, schema: {$ref: '#/components/schemas/RuleChoice/properties/operations'}}
@@ -1266,8 +1281,8 @@ components:
   securitySchemes:
     login: {type: http, scheme: basic}
   parameters:
-    report: {name: report, in: query, schema: {type: boolean}, description: Wraps the answer in a Report.}
-    name: {name: name, in: query, schema: {type: string}, description: 'The name, if the path has `-` in its place.'}
+    report: {name: report, in: query, schema: {type: boolean}, description: Wraps the response in a Report.}
+    name: {name: name, in: query, schema: {type: string}, description: 'The name of the resource, if the path has `-` in its place.'}
     topic: {name: topic, in: path, required: true, schema: {type: string}}
     group: {name: group, in: path, required: true, schema: {type: string}}
     subject: {name: subject, in: path, required: true, schema: {type: string}}
@@ -1275,59 +1290,64 @@ components:
     user: {name: user, in: path, required: true, schema: {type: string}}
     node: {name: node, in: path, required: true, schema: {type: integer}}
     broker: {name: broker, in: path, required: true, schema: {type: string, pattern: '^([0-9]+|defaults)$'}}
-    q: {name: q, in: query, schema: {type: string}, description: 'Selects the items that contain this text, in any case.'}
+    q: {name: q, in: query, schema: {type: string}, description: Selects the items that contain this text (case-insensitive).}
     descending: {name: descending, in: query, schema: {type: boolean}}
     offset: {name: offset, in: query, schema: {type: integer, minimum: 0, default: 0}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
   responses:
     Error:
       description: |
-        400: an option is wrong or unknown, or a part of a change has failed.
-        401: the login is missing or wrong.
-        403: a role or a right is missing, or the request comes from a foreign host name, page or machine.
-        404: there is no such route, broker, topic, group, link, record or schema.
-        405: the route has other methods.
-        409: it is not possible in the present state of the cluster.
-        413: the body is too large.
-        503: a broker does not answer, or too many requests wait.
-        500: anything else.
+        400: An option is invalid or unknown, or a part of a change failed.
+        401: The credentials are missing or wrong.
+        403: A role or permission is missing, or the request comes from a host name, web page or machine that is not allowed.
+        404: The route, broker, topic, group, link, record or schema does not exist.
+        405: The route does not support this method.
+        409: The request is not possible in the cluster's current state.
+        413: The body is too large.
+        500: Any other error.
+        503: A broker does not respond, or too many requests are waiting.
       headers:
-        X-Tributary-Logins: {schema: {type: string}, description: 'If the port itself refuses: its ways to log in, as in Session.'}
+        X-Tributary-Logins: {schema: {type: string}, description: 'The supported authentication methods, as in Session. Sent if the admin port itself rejects the request.'}
       content:
         application/json: {schema: {$ref: '#/components/schemas/Error'}}
   schemas:
     Int64:
-      description: A number of 64 bits. Text keeps all its digits in any language.
+      description: A 64-bit integer. Send it as a string to preserve all digits in any language.
       type: [integer, string]
       pattern: ^-?[0-9]+$
     Time:
       description: A time as in reference/cli.md#times, such as `2026-12-26T09:00Z`, `-1h`, or milliseconds since 1970.
       type: string
     ErrorName:
-      description: Kafka's name of the error, or null if there is none.
+      description: The Kafka error name, or null if there is no error.
       type: [string, 'null']
     Report:
-      description: The answer with `?report=true`.
+      description: The response to a request with `?report=true`.
       type: object
-      required: [command, notes, failures]
+      required: [command, notes, warnings, failures]
       properties:
-        result: {description: The answer that the operation describes.}
-        command: {type: [string, 'null'], description: 'The equal `tributary` command, without --dry-run.'}
+        result: {description: The response that is documented for the operation.}
+        command: {type: [string, 'null'], description: 'The equivalent `tributary` command, without --dry-run.'}
         notes: {type: array, items: {type: string}}
-        failures: {type: array, items: {type: string}, description: The parts that have failed.}
+        warnings:
+          type: array
+          items: {type: string}
+          description: The items of `notes` that report a loss, a risk or a required next step.
+        failures: {type: array, items: {type: string}, description: The parts of the request that failed.}
     Error:
-      description: With `?report=true`, it may have the fields of a Report, too.
+      description: With `?report=true`, an error can also have the fields of a Report.
       type: object
       required: [error]
       properties:
         error: {type: string}
         code:
-          description: Only some errors have one. Later versions may add others.
+          description: Only some errors have a code. Later versions may add codes.
           type: string
           enum: [lacks_role, needs_force]
-        result: {description: What was done before a part failed.}
+        result: {description: What was done before a part of the request failed.}
         command: {type: [string, 'null']}
         notes: {type: array, items: {type: string}}
+        warnings: {type: array, items: {type: string}}
         failures: {type: array, items: {type: string}}
     Outcome:
       type: object
@@ -1339,7 +1359,7 @@ components:
       type: object
       required: [total, offset]
       properties:
-        total: {type: integer, description: 'The items that match, on all pages.'}
+        total: {type: integer, description: The number of matching items on all pages.}
         offset: {type: integer}
     PartitionId:
       type: object
@@ -1352,7 +1372,7 @@ components:
       required: [start_offset, end_offset]
       properties:
         start_offset: {type: integer, format: int64}
-        end_offset: {type: integer, format: int64, description: Exclusive.}
+        end_offset: {type: integer, format: int64, description: The end of the range (exclusive).}
     Change:
       type: object
       properties:
@@ -1364,7 +1384,7 @@ components:
         user: {type: [string, 'null']}
         role: {type: string, enum: [view, operate]}
         has_logins: {type: boolean}
-        logins: {type: array, items: {type: string, enum: [password, sign-on]}, description: The ways to log in.}
+        logins: {type: array, items: {type: string, enum: [password, sign-on]}, description: The supported authentication methods.}
         node: {type: integer}
         version: {type: string}
         region: {type: [string, 'null']}
@@ -1378,9 +1398,9 @@ components:
         records_in: {type: number}
         bytes_in: {type: number}
         bytes_out: {type: number}
-        produce_p99_ms: {type: [number, 'null'], description: Null without produce requests.}
+        produce_p99_ms: {type: [number, 'null'], description: Null if there were no produce requests.}
     Sample:
-      description: Rates are summed over the brokers. Latencies are those of the slowest.
+      description: Rates are summed over all brokers. Latencies are those of the slowest broker.
       allOf: [{$ref: '#/components/schemas/Rates'}]
       type: object
       required: [time, requests, produce_p50_ms]
@@ -1388,7 +1408,7 @@ components:
         time: {type: integer}
         requests: {type: number}
         produce_p50_ms: {type: [number, 'null']}
-        missing_brokers: {type: array, items: {type: integer}, description: The sums lack them.}
+        missing_brokers: {type: array, items: {type: integer}, description: The brokers that are not included in the sums.}
     BrokerActivity:
       allOf: [{$ref: '#/components/schemas/Rates'}]
       type: object
@@ -1402,8 +1422,8 @@ components:
       required: [interval_ms, samples, brokers]
       properties:
         interval_ms: {type: integer}
-        samples: {type: array, items: {$ref: '#/components/schemas/Sample'}, description: The oldest first.}
-        brokers: {type: array, items: {$ref: '#/components/schemas/BrokerActivity'}, description: As of the last sample.}
+        samples: {type: array, items: {$ref: '#/components/schemas/Sample'}, description: 'The samples, oldest first.'}
+        brokers: {type: array, items: {$ref: '#/components/schemas/BrokerActivity'}, description: The values of each broker in the last sample.}
     ClusterBroker:
       type: object
       required: [id, host, port, rack]
@@ -1463,12 +1483,13 @@ components:
     Health:
       description: See reference/cli.md#cluster-health.
       type: object
-      required: [healthy, brokers, controller, partitions, offline_brokers, failed_coordinators, lost_racks, spare_racks, log_dirs, voters, problems]
+      required: [healthy, brokers, controller, partitions, offline_brokers, failed_coordinators, lost_racks, spare_racks, log_dirs, voters, problems,
+        unresponsive_brokers]
       properties:
         healthy: {type: boolean}
         brokers: {type: integer}
         controller: {type: [integer, 'null']}
-        partitions: {type: array, items: {$ref: '#/components/schemas/PartitionState'}, description: Those that are not healthy.}
+        partitions: {type: array, items: {$ref: '#/components/schemas/PartitionState'}, description: The partitions that are not healthy.}
         offline_brokers: {type: array, items: {type: integer}}
         failed_coordinators: {type: array, items: {type: integer}}
         lost_racks: {type: array, items: {type: string}}
@@ -1476,6 +1497,10 @@ components:
         log_dirs: {type: array, items: {$ref: '#/components/schemas/LogDir'}}
         voters: {type: array, items: {$ref: '#/components/schemas/VoterHealth'}}
         problems: {type: array, items: {$ref: '#/components/schemas/Problem'}}
+        unresponsive_brokers:
+          description: The brokers that did not respond, each with the reason.
+          type: array
+          items: {type: object, required: [broker, reason], properties: {broker: {type: integer}, reason: {type: string}}}
     Broker:
       type: object
       required: [id, host, port, rack, state, silent, replicas, leaders]
@@ -1485,7 +1510,7 @@ components:
         port: {type: [integer, 'null']}
         rack: {type: [string, 'null']}
         state: {type: string, enum: [RUNNING, DRAINED, OFFLINE]}
-        silent: {type: boolean, description: 'It does not answer. Without an active controller, a dead broker keeps its state.'}
+        silent: {type: boolean, description: 'The broker is unresponsive. Without an active controller, a failed broker keeps its previous state.'}
         replicas: {type: integer}
         leaders: {type: integer}
     VoterFault:
@@ -1520,7 +1545,7 @@ components:
         copied_bytes: {type: integer}
         total_bytes: {type: integer}
         state: {type: string}
-        reason: {type: [string, 'null'], description: What it waits for.}
+        reason: {type: [string, 'null'], description: What the reassignment is waiting for.}
     QuorumNode:
       type: object
       required: [id, role, endpoints, directory_id, end_offset, silent_ms]
@@ -1550,9 +1575,9 @@ components:
       type: object
       properties:
         topics: {type: array, items: {type: string}}
-        regex: {type: boolean, description: The topics are regular expressions.}
-        all: {type: boolean, description: 'All topics, in place of `topics`.'}
-        partitions: {type: string, description: 'Such as `0,2`.'}
+        regex: {type: boolean, description: Treats the topic names as regular expressions.}
+        all: {type: boolean, description: Selects all topics. Use it instead of `topics`.}
+        partitions: {type: string, description: 'A list such as `0,2`.'}
     Election:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
@@ -1583,12 +1608,12 @@ components:
     ElectionOrPreview:
       anyOf: [{$ref: '#/components/schemas/Election'}, {$ref: '#/components/schemas/UncleanPreview'}]
     TopicActivity:
-      description: The totals are counters, which fall when a broker starts again or loses a replica.
+      description: The totals are counters. They decrease when a broker restarts or loses a replica.
       type: object
       required: [time, size_bytes, records, records_in_total, bytes_in_total, bytes_out_total]
       properties:
         time: {type: integer}
-        size_bytes: {type: integer, description: Of the leaders' logs.}
+        size_bytes: {type: integer, description: The total size of the partition leaders' logs.}
         records: {type: integer}
         records_in_total: {type: integer}
         bytes_in_total: {type: integer}
@@ -1630,7 +1655,7 @@ components:
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object
       properties:
-        topic_id: {type: string, description: 'As a dry run returns it. If the topic has another id by now, it stays, and the status is 409.'}
+        topic_id: {type: string, description: 'The ID that a dry run returned. If the topic now has another ID, it is not deleted, and the status is 409.'}
     DeletedTopic:
       allOf: [{$ref: '#/components/schemas/NamedOutcome'}]
       type: object
@@ -1661,7 +1686,7 @@ components:
       required: [topic, is_compacted, is_copy, items]
       properties:
         is_compacted: {type: [boolean, 'null']}
-        is_copy: {type: [boolean, 'null'], description: 'A mirror, or a topic that is being restored. Clients cannot write to it.'}
+        is_copy: {type: [boolean, 'null'], description: 'The topic is a mirror or is being restored, so clients cannot write to it.'}
         topic: {$ref: '#/components/schemas/TopicRow'}
         items: {type: array, items: {$ref: '#/components/schemas/PartitionRow'}}
     Synonym:
@@ -1677,16 +1702,16 @@ components:
       required: [read_only, sensitive, synonyms]
       properties:
         read_only: {type: boolean}
-        sensitive: {type: boolean, description: Its value is then null.}
+        sensitive: {type: boolean, description: 'If true, the value is null.'}
         synonyms: {type: array, items: {$ref: '#/components/schemas/Synonym'}}
     DescribedSetting:
       allOf: [{$ref: '#/components/schemas/Setting'}]
       type: object
-      description: The further fields are missing if this version does not know the setting.
+      description: The additional fields are absent if this version does not know the setting.
       properties:
         description: {type: string}
         unit: {type: [string, 'null']}
-        choices: {type: array, items: {type: string}, description: Empty if it takes other values.}
+        choices: {type: array, items: {type: string}, description: The allowed values. Empty if the setting is not limited to a list.}
         is_list: {type: boolean}
     Topic:
       type: object
@@ -1701,7 +1726,7 @@ components:
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object
       properties:
-        set: {type: array, items: {type: string}, description: Each is `NAME=VALUE`.}
+        set: {type: array, items: {type: string}, description: Each item is `NAME=VALUE`.}
         unset: {type: array, items: {type: string}}
     SettingsOutcome:
       allOf: [{$ref: '#/components/schemas/Outcome'}]
@@ -1715,39 +1740,39 @@ components:
       properties:
         order: {type: string, enum: [newest, oldest], default: newest}
         partitions: {type: array, items: {type: integer}}
-        offset: {$ref: '#/components/schemas/Int64', description: 'Where to begin in each partition, inclusive.'}
+        offset: {$ref: '#/components/schemas/Int64', description: The offset at which to start in each partition (inclusive).}
         from: {$ref: '#/components/schemas/Time'}
         to: {$ref: '#/components/schemas/Time'}
         filter: {type: string, description: See guides/console.md#search.}
         read_committed: {type: boolean, default: true}
-        cursor: {type: string, description: 'From the previous answer, which had the same other options.'}
+        cursor: {type: string, description: The cursor from the previous response. All other options must be unchanged.}
     Search:
       allOf: [{$ref: '#/components/schemas/Selection'}]
       type: object
       properties:
         mode: {type: string, enum: [records, count, dead_letters], default: records}
-        tail: {type: boolean, description: 'Begins at the end, and waits up to a second for new records.'}
+        tail: {type: boolean, description: 'Starts at the end, and waits for up to one second for new records.'}
         limit: {type: integer, minimum: 1, maximum: 1000, default: 50}
     Field:
       type: object
       required: [size]
       properties:
-        size: {type: integer, description: 'Of the whole field, in bytes.'}
-        text: {type: string, description: If it is UTF-8.}
-        base64: {type: string, description: If it is not.}
-        cut: {type: boolean, description: Only its beginning is included.}
+        size: {type: integer, description: The size of the whole field in bytes.}
+        text: {type: string, description: 'The content, if it is valid UTF-8.'}
+        base64: {type: string, description: 'The content, if it is not valid UTF-8.'}
+        cut: {type: boolean, description: The content is truncated.}
         decoded: {$ref: '#/components/schemas/Decoded'}
     Decoded:
       type: object
       required: [by, json, schema_id, schema_guid, schema_type, error]
       properties:
-        by: {type: [string, 'null'], enum: [schema, fields, integer, null], description: "Protobuf's raw fields and integers are guesses."}
+        by: {type: [string, 'null'], enum: [schema, fields, integer, null], description: How the field was decoded. Raw Protobuf fields and integers are guesses.}
         json: {type: [string, 'null']}
-        cut: {type: boolean, description: Only the beginning of `json` is included.}
+        cut: {type: boolean, description: The content of `json` is truncated.}
         schema_id: {type: [integer, 'null']}
         schema_guid: {type: [string, 'null']}
         schema_type: {type: [string, 'null']}
-        error: {type: [string, 'null'], description: Why the schema that the record names has not decoded it.}
+        error: {type: [string, 'null'], description: Why the record could not be decoded with the schema that it refers to.}
     Header:
       type: object
       required: [key, value]
@@ -1763,7 +1788,7 @@ components:
         timestamp: {type: integer, format: int64}
         key: {anyOf: [{$ref: '#/components/schemas/Field'}, {type: 'null'}]}
         value: {anyOf: [{$ref: '#/components/schemas/Field'}, {type: 'null'}]}
-        headers: {type: array, items: {$ref: '#/components/schemas/Header'}, description: At most the first 100.}
+        headers: {type: array, items: {$ref: '#/components/schemas/Header'}, description: At most the first 100 headers.}
         header_count: {type: integer}
     Unscanned:
       type: object
@@ -1773,35 +1798,35 @@ components:
         start_offset: {type: [integer, 'null'], format: int64}
         end_offset: {type: [integer, 'null'], format: int64}
         reason: {type: string}
-        retried: {type: boolean, description: The cursor tries it again.}
+        retried: {type: boolean, description: Continuing with the cursor retries this range.}
     DeadLetters:
       type: object
       required: [reason, topic, count, first_time, last_time, filter, example, is_bare]
       properties:
         reason: {type: string}
-        topic: {type: [string, 'null'], description: 'Where they came from, as their headers say.'}
+        topic: {type: [string, 'null'], description: 'The original topic of the records, according to their headers.'}
         count: {type: integer}
         first_time: {type: integer, format: int64}
         last_time: {type: integer, format: int64}
-        filter: {type: string, description: Selects this group.}
-        is_bare: {type: boolean, description: 'Letters of a share group without key and value, which cannot be sent back.'}
+        filter: {type: string, description: A filter that selects these dead-letter records.}
+        is_bare: {type: boolean, description: These are dead-letter records of a share group without key and value. They cannot be resent.}
         example: {$ref: '#/components/schemas/Record'}
     SearchResult:
-      description: The counts are those of this call.
+      description: The counts cover only this request.
       type: object
       required: [records, matched, filter, scanned_records, scanned_bytes, unparsable, unparsable_example, remaining, uncounted_partitions, stopped, cursor, unscanned, dead_letters]
       properties:
         records: {type: array, items: {$ref: '#/components/schemas/Record'}}
         matched: {type: integer}
-        filter: {type: string, description: 'The filter as it was read, in the language of links; or empty.'}
+        filter: {type: string, description: 'The filter as it was interpreted, in the filter language of links. Empty if there is no filter.'}
         scanned_records: {type: integer}
         scanned_bytes: {type: integer}
-        unparsable: {type: integer, description: 'Records whose value the filter needed and could not read.'}
-        unparsable_example: {type: string, description: 'The place of one of them, and the cause; or empty.'}
-        remaining: {type: integer, format: int64, description: Offsets that are still to scan.}
-        uncounted_partitions: {type: array, items: {type: integer}, description: 'They are still to scan, too, but their leader could not be asked for offsets.'}
+        unparsable: {type: integer, description: The number of records whose value the filter needed but could not parse.}
+        unparsable_example: {type: string, description: 'The location of one unparsable record, and the cause. Empty if there is none.'}
+        remaining: {type: integer, format: int64, description: The number of offsets that remain to be scanned.}
+        uncounted_partitions: {type: array, items: {type: integer}, description: 'Partitions that remain to be scanned, but whose leader could not be queried for offsets.'}
         stopped: {type: string, enum: [end, limit, time, error]}
-        cursor: {type: [string, 'null'], description: Null at the end.}
+        cursor: {type: [string, 'null'], description: The cursor for the next request. Null when the search is complete.}
         unscanned: {type: array, items: {$ref: '#/components/schemas/Unscanned'}}
         dead_letters: {type: array, items: {$ref: '#/components/schemas/DeadLetters'}}
     NewHeader:
@@ -1812,7 +1837,7 @@ components:
         value: {type: [string, 'null']}
         value_base64: {type: [string, 'null']}
     NewRecord:
-      description: Without a value, it is a tombstone.
+      description: A record without a value is a tombstone.
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object
       properties:
@@ -1820,14 +1845,14 @@ components:
         key_base64: {type: [string, 'null']}
         value: {type: [string, 'null']}
         value_base64: {type: [string, 'null']}
-        key_subject: {type: string, description: 'The key is JSON, which the latest schema of this subject encodes.'}
-        key_message: {type: string, description: Of Protobuf; by default the first one.}
+        key_subject: {type: string, description: 'Treats the key as JSON, and encodes it with the latest schema of this subject.'}
+        key_message: {type: string, description: The Protobuf message type of the key. The default is the first message.}
         value_subject: {type: string}
         value_message: {type: string}
         headers: {type: array, items: {$ref: '#/components/schemas/NewHeader'}}
-        partition: {type: integer, description: 'By default the headers of a dead letter choose it, or where the record came from, or its key.'}
-        from_topic: {type: string, description: 'If the record is sent again: the topic that has it now.'}
-        from_partition: {type: integer, description: Its partition there.}
+        partition: {type: integer, description: 'By default, the partition is chosen from the dead-letter headers, the record''s origin, or its key.'}
+        from_topic: {type: string, description: 'For a resent record, the topic that currently contains it.'}
+        from_partition: {type: integer, description: The record's partition in `from_topic`.}
     SentRecord:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
@@ -1837,7 +1862,7 @@ components:
         timestamp: {type: integer}
         size: {type: integer}
     Span:
-      description: Spans of different kinds overlap. A gap has the times of its neighbours.
+      description: A time range. Ranges of different kinds can overlap. A gap takes its times from the neighboring ranges.
       allOf: [{$ref: '#/components/schemas/OffsetRange'}]
       type: object
       required: [kind, from_time, to_time]
@@ -1852,7 +1877,7 @@ components:
         partition: {type: integer}
         spans: {type: array, items: {$ref: '#/components/schemas/Span'}}
     Bucket:
-      description: An estimate.
+      description: The values are estimates.
       type: object
       required: [from_time, to_time, records, bytes]
       properties:
@@ -1865,7 +1890,7 @@ components:
       required: [topic, exists, is_archived, now, from_time, to_time, archived_bytes, hourly_files_until, buckets, partitions_total, partitions]
       properties:
         topic: {type: string}
-        exists: {type: boolean, description: 'If not, only the archive has it.'}
+        exists: {type: boolean, description: 'If false, the topic exists only in the archive.'}
         is_archived: {type: boolean}
         now: {type: integer}
         from_time: {type: [integer, 'null']}
@@ -1874,7 +1899,7 @@ components:
         hourly_files_until: {type: [integer, 'null']}
         buckets: {type: array, items: {$ref: '#/components/schemas/Bucket'}}
         partitions_total: {type: integer}
-        partitions: {type: array, items: {$ref: '#/components/schemas/PartitionTimeline'}, description: At most the first 256.}
+        partitions: {type: array, items: {$ref: '#/components/schemas/PartitionTimeline'}, description: At most the first 256 partitions.}
     ArchivedTopic:
       type: object
       required: [topic, partitions, lag, lag_bytes, lag_seconds, hourly_files_until]
@@ -1884,12 +1909,12 @@ components:
         lag: {type: [integer, 'null'], format: int64}
         lag_bytes: {type: integer}
         lag_seconds: {type: number}
-        hourly_files_until: {type: [string, 'null'], description: As in RFC 3339.}
+        hourly_files_until: {type: [string, 'null'], description: A time in RFC 3339 format.}
     ArchiveFault:
       type: object
       required: [broker, reason, kind]
       properties:
-        broker: {type: integer, description: -1 for the whole cluster.}
+        broker: {type: integer, description: 'The broker ID, or -1 if the error affects the whole cluster.'}
         reason: {type: string}
         kind: {type: string}
     Archive:
@@ -1912,9 +1937,9 @@ components:
       properties:
         topic: {type: string}
         into: {type: string}
-        link: {type: [string, 'null'], description: The link that copies. A dry run has none.}
+        link: {type: [string, 'null'], description: The link that copies the records. A dry run creates no link.}
         partition_by:
-          description: The first of these rules that applies to a record chooses its partition.
+          description: The first of these rules that applies to a record determines its partition.
           type: array
           items: {type: string, enum: [headers, murmur2, crc32, source]}
         partitions: {type: array, items: {$ref: '#/components/schemas/ReplayPart'}}
@@ -1950,9 +1975,9 @@ components:
             from_ms: {type: [integer, 'null'], format: int64}
             to_ms: {type: [integer, 'null'], format: int64}
             deep: {type: boolean}
-            missing: {type: integer, format: int64, description: 'Records, or offsets where they were not counted.'}
+            missing: {type: integer, format: int64, description: 'Missing records, or offsets if records were not counted.'}
             doubled: {type: integer, format: int64}
-            unchecked: {type: integer, format: int64, description: Findings.}
+            unchecked: {type: integer, format: int64, description: The number of `unchecked` findings.}
         name: {type: string}
         state: {type: string, description: See guides/links.md#monitor.}
         reason: {type: string}
@@ -1962,9 +1987,9 @@ components:
         lag: {type: [integer, 'null'], format: int64}
         lag_seconds: {type: [number, 'null']}
         source: {type: array, items: {type: string}}
-        is_replay: {type: boolean, description: Its source is this cluster.}
-        late_topics: {type: array, items: {type: string}, description: 'Topics here that are stuck, over a minute behind, or whose lag is unknown.'}
-        position: {type: [integer, 'null'], format: int64, description: The sum of its positions in the source.}
+        is_replay: {type: boolean, description: The link's source is this cluster.}
+        late_topics: {type: array, items: {type: string}, description: 'The topics in this cluster that are stuck, lag by more than a minute, or have an unknown lag.'}
+        position: {type: [integer, 'null'], format: int64, description: The sum of the link's positions in the source partitions.}
         kept: {type: [integer, 'null']}
     LinkRow:
       allOf: [{$ref: '#/components/schemas/LinkState'}]
@@ -1995,7 +2020,7 @@ components:
         kept: {type: [integer, 'null']}
         dropped: {type: [integer, 'null']}
         lost_offsets: {type: integer}
-        unparsable: {type: integer, description: Records whose value the filter could not read.}
+        unparsable: {type: integer, description: The number of records whose value the filter could not parse.}
     RefusedTopic:
       type: object
       required: [topic, reason]
@@ -2010,14 +2035,14 @@ components:
         definition: {anyOf: [{$ref: '#/components/schemas/LinkDefinition'}, {type: 'null'}]}
         partitions: {type: array, items: {$ref: '#/components/schemas/LinkPartition'}}
         refused_topics: {type: array, items: {$ref: '#/components/schemas/RefusedTopic'}}
-        notes: {type: array, items: {$ref: '#/components/schemas/RefusedTopic'}, description: Remarks on topics that are copied.}
+        notes: {type: array, items: {$ref: '#/components/schemas/RefusedTopic'}, description: Notes about the topics that the link copies.}
         waived_ms: {type: [integer, 'null'], description: When an operator last waived the link.}
-        is_waived: {type: boolean, description: Nothing waits for the source until it is back.}
+        is_waived: {type: boolean, description: Nothing waits for the source cluster until it returns.}
     MirrorChoice:
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object
       properties:
-        topics: {type: array, items: {type: string}, description: Mirrors in this cluster. By default the whole link.}
+        topics: {type: array, items: {type: string}, description: Mirrors in this cluster. The default is the whole link.}
     MirrorState:
       type: object
       required: [topic, state]
@@ -2034,7 +2059,7 @@ components:
         common_end: {type: integer}
         end: {type: integer}
         cut_offsets: {type: integer}
-        cut_records: {type: [integer, 'null'], description: Only a dry run counts them.}
+        cut_records: {type: [integer, 'null'], description: The number of records to truncate. Only a dry run counts them.}
     Rewind:
       type: object
       required: [flow, to]
@@ -2045,7 +2070,7 @@ components:
       type: object
       required: [name, subject, version]
       properties:
-        name: {type: string, description: "Avro's full name, Protobuf's import path, or the value of a reference in JSON Schema."}
+        name: {type: string, description: 'The full name in Avro, the import path in Protobuf, or the value of a reference in JSON Schema.'}
         subject: {type: string}
         version: {type: integer}
     SchemaVersion:
@@ -2058,13 +2083,13 @@ components:
         type: {type: string, enum: [AVRO, PROTOBUF, JSON]}
         schema: {type: string}
         references: {type: array, items: {$ref: '#/components/schemas/SchemaReference'}}
-        deleted: {type: boolean, description: Softly.}
+        deleted: {type: boolean, description: The version is soft-deleted.}
     SubjectRow:
       type: object
       required: [subject, version, id, type, deleted]
       properties:
         subject: {type: string}
-        version: {type: [integer, 'null'], description: 'The latest one. Null beyond the first 1,000 subjects, and for deleted ones.'}
+        version: {type: [integer, 'null'], description: 'The latest version. Null for deleted subjects, and for subjects after the first 1,000.'}
         id: {type: [integer, 'null']}
         type: {type: [string, 'null']}
         deleted: {type: boolean}
@@ -2081,14 +2106,14 @@ components:
       properties:
         subject: {type: [string, 'null']}
         value: {type: string}
-        inherited: {type: boolean, description: The subject has none of its own.}
+        inherited: {type: boolean, description: 'The subject has no value of its own, and uses the default.'}
     SubjectChange:
-      description: Give either `value` or `reset`.
+      description: Specify either `value` or `reset`.
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object
       properties:
         value: {type: string}
-        reset: {type: boolean, description: The subject follows the registry's default again.}
+        reset: {type: boolean, description: Makes the subject use the registry's default again.}
     Subject:
       type: object
       required: [subject, compatibility, mode, versions]
@@ -2096,7 +2121,7 @@ components:
         subject: {type: string}
         compatibility: {$ref: '#/components/schemas/SubjectSetting'}
         mode: {$ref: '#/components/schemas/SubjectSetting'}
-        versions: {type: array, items: {$ref: '#/components/schemas/SchemaVersion'}, description: The oldest first.}
+        versions: {type: array, items: {$ref: '#/components/schemas/SchemaVersion'}, description: 'The versions, oldest first.'}
     DiffLine:
       type: object
       required: [change, text]
@@ -2117,7 +2142,7 @@ components:
       required: [schema]
       properties:
         schema: {type: string}
-        type: {type: string, enum: [AVRO, PROTOBUF, JSON], description: By default the text shows it.}
+        type: {type: string, enum: [AVRO, PROTOBUF, JSON], description: 'By default, the type is detected from the schema text.'}
         references: {type: array, items: {$ref: '#/components/schemas/SchemaReference'}}
         normalize: {type: boolean}
     RegisteredSchema:
@@ -2125,15 +2150,15 @@ components:
       required: [subject, version, id, new]
       properties:
         subject: {type: string}
-        version: {type: [integer, 'null'], description: Null in the dry run of a new one.}
+        version: {type: [integer, 'null'], description: Null in the dry run of a new version.}
         id: {type: [integer, 'null']}
         new: {type: boolean}
     SchemaDeletion:
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object
       properties:
-        version: {type: integer, description: By default all.}
-        permanent: {type: boolean, description: Records with these schemas may no longer be decoded.}
+        version: {type: integer, description: The default is all versions.}
+        permanent: {type: boolean, description: 'After a permanent deletion, records with these schemas may no longer be decodable.'}
     DeletedSchemas:
       type: object
       required: [subject, versions, permanent]
@@ -2153,15 +2178,15 @@ components:
       type: object
       required: [history, deleted_unread]
       properties:
-        deleted_unread: {type: [integer, 'null'], format: int64, description: Offsets that were deleted before the group has read them.}
-        history: {type: array, items: {$ref: '#/components/schemas/LagPoint'}, description: The oldest first.}
+        deleted_unread: {type: [integer, 'null'], format: int64, description: The number of offsets that were deleted before the group read them.}
+        history: {type: array, items: {$ref: '#/components/schemas/LagPoint'}, description: 'The measurements, oldest first.'}
     LagPlace:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
       required: [offset, since]
       properties:
-        offset: {type: integer, format: int64, description: Of the first record that the group has not read.}
-        since: {type: integer, description: 'The group has not moved there since then, at least.'}
+        offset: {type: integer, format: int64, description: The offset of the first record that the group has not read.}
+        since: {type: integer, description: The group has not advanced in this partition since at least this time.}
     LagReason:
       type: object
       required: [kind, text, place, transactional_id]
@@ -2169,16 +2194,16 @@ components:
         kind:
           type: string
           enum: [unknown, caught_up, keeps_up, catching_up, steady, slow, no_members, rebalancing, unread, no_commits, stuck, held, lost, dead_letters_blocked]
-        text: {type: string, description: One sentence.}
+        text: {type: string, description: 'The cause of the lag, in one sentence.'}
         place: {anyOf: [{$ref: '#/components/schemas/LagPlace'}, {type: 'null'}]}
-        transactional_id: {type: [string, 'null'], description: Of the transaction that holds the group.}
+        transactional_id: {type: [string, 'null'], description: The ID of the transaction that blocks the group.}
     TopicConsumer:
       type: object
       required: [group, state, lag, lag_seconds, reason]
       properties:
         group: {type: string}
         state: {type: string}
-        lag: {type: [integer, 'null'], description: In this topic.}
+        lag: {type: [integer, 'null'], description: The group's lag in this topic.}
         lag_seconds: {type: [number, 'null']}
         reason: {$ref: '#/components/schemas/LagReason'}
     TopicProducer:
@@ -2188,9 +2213,9 @@ components:
         client_id: {type: string}
         principal: {type: string}
         host: {type: string}
-        records_in: {type: number, description: 'Per second, over the last 10 to 20 seconds, with batches that are repeated or refused.'}
+        records_in: {type: number, description: 'Records per second over the last 10 to 20 seconds, including duplicate and rejected batches.'}
         bytes_in: {type: number}
-        idle_ms: {type: integer, description: Since its last batch.}
+        idle_ms: {type: integer, description: The time since the producer's last batch.}
     ClientMetric:
       type: object
       required: [client_id, client_instance_id, software, name, labels, value, age_ms]
@@ -2199,16 +2224,16 @@ components:
         client_instance_id: {type: string}
         software: {type: string}
         name: {type: string}
-        labels: {type: string, description: 'Such as `node_id=1,partition=0`.'}
+        labels: {type: string, description: 'Labels such as `node_id=1,partition=0`.'}
         value: {type: number}
-        age_ms: {type: integer, description: Since the client has pushed it.}
+        age_ms: {type: integer, description: The time since the client pushed the value.}
     TopicClients:
       type: object
       required: [groups, producers, metrics]
       properties:
         groups: {type: array, items: {$ref: '#/components/schemas/TopicConsumer'}}
         producers: {type: array, items: {$ref: '#/components/schemas/TopicProducer'}}
-        metrics: {type: array, items: {$ref: '#/components/schemas/ClientMetric'}, description: 'What they have pushed, if a subscription asks for it.'}
+        metrics: {type: array, items: {$ref: '#/components/schemas/ClientMetric'}, description: 'The metrics that the clients have pushed, if a subscription requests them.'}
     GroupRow:
       type: object
       required: [group, coordinator, state, type, protocol_type, reason, activity]
@@ -2250,9 +2275,9 @@ components:
       type: object
       required: [committed_offset, start_offset, end_offset, lag, deleted_unread, member_id, error]
       properties:
-        committed_offset: {type: [integer, 'null'], format: int64, description: 'Of a share group, its start offset.'}
+        committed_offset: {type: [integer, 'null'], format: int64, description: 'For a share group, this is the start offset.'}
         start_offset: {type: [integer, 'null'], format: int64}
-        deleted_unread: {type: [integer, 'null'], format: int64, description: Offsets that were deleted before the group has read them.}
+        deleted_unread: {type: [integer, 'null'], format: int64, description: The number of offsets that were deleted before the group read them.}
         end_offset: {type: [integer, 'null'], format: int64}
         lag: {type: [integer, 'null'], format: int64}
         member_id: {type: [string, 'null']}
@@ -2267,11 +2292,21 @@ components:
         type: {type: string}
         assignor: {type: string}
         epoch: {type: [integer, 'null']}
-        total_lag: {type: [integer, 'null'], format: int64, description: Null if the lag of a partition is unknown.}
+        total_lag: {type: [integer, 'null'], format: int64, description: Null if the lag of any partition is unknown.}
         total_deleted_unread: {type: [integer, 'null'], format: int64}
         reason: {$ref: '#/components/schemas/LagReason'}
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
         offsets: {type: array, items: {$ref: '#/components/schemas/GroupOffset'}}
+    RecordsInFlight:
+      allOf: [{$ref: '#/components/schemas/PartitionId'}]
+      type: object
+      required: [locked, awaiting_redelivery, awaiting_dead_letter, max_delivery_count, max_delivery_offset]
+      properties:
+        locked: {type: integer, description: The number of records that members have acquired.}
+        awaiting_redelivery: {type: integer, description: The number of records that were delivered and are available again.}
+        awaiting_dead_letter: {type: integer, description: The number of records whose dead-letter record is being written.}
+        max_delivery_count: {type: integer, description: The highest delivery count of an unfinished record.}
+        max_delivery_offset: {type: [integer, 'null'], format: int64, description: 'The first unfinished record with that count, or null.'}
     MovedOffset:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
@@ -2292,6 +2327,7 @@ components:
       required: [start_offset, error]
       properties:
         start_offset: {type: [integer, 'null'], format: int64}
+        deleted_offsets: {type: integer, format: int64, description: The number of offsets that would be deleted. Only a dry run has this field.}
         error: {$ref: '#/components/schemas/ErrorName'}
     DeletedGroup:
       type: object
@@ -2325,7 +2361,7 @@ components:
       required: [transactions, hanging]
       properties:
         transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
-        hanging: {type: [array, 'null'], items: {$ref: '#/components/schemas/HangingTransaction'}, description: Null if the search for them has failed.}
+        hanging: {type: [array, 'null'], items: {$ref: '#/components/schemas/HangingTransaction'}, description: Null if the search for hanging transactions failed.}
     FencedProducer:
       type: object
       required: [transactional_id, producer_id, previous_state]
@@ -2358,23 +2394,23 @@ components:
       type: object
       required: [used_by_nodes]
       properties:
-        used_by_nodes: {type: [boolean, 'null'], description: Nodes log in as this user. Null if a broker does not tell.}
+        used_by_nodes: {type: [boolean, 'null'], description: The cluster's nodes authenticate as this user. Null if a broker does not report this.}
     Force:
       type: object
       properties:
-        force: {type: boolean, description: Go on even if that locks the nodes' own user out.}
+        force: {type: boolean, description: Applies the change even if it locks out the user that the nodes authenticate as.}
     Password:
       allOf: [{$ref: '#/components/schemas/Change'}]
       type: object
       properties:
         password: {type: string}
-        generate: {type: boolean, description: In place of `password`.}
+        generate: {type: boolean, description: Generates a password. Use it instead of `password`.}
     ChangedUser:
       allOf: [{$ref: '#/components/schemas/User'}]
       type: object
       required: [password]
       properties:
-        password: {type: [string, 'null'], description: The generated one. A dry run generates none.}
+        password: {type: [string, 'null'], description: The generated password. A dry run does not generate one.}
     DeletedUser:
       type: object
       required: [name, error]
@@ -2382,10 +2418,10 @@ components:
         name: {type: string}
         error: {type: [string, 'null']}
     RuleChoice:
-      description: Names rules by all combinations of its parts. See operate/acls.md.
+      description: Specifies one ACL for each combination of the listed values. See operate/acls.md.
       type: object
       properties:
-        principals: {type: array, items: {type: string}, description: '`anna` stands for `User:anna`.'}
+        principals: {type: array, items: {type: string}, description: '`anna` is short for `User:anna`.'}
         operations: {type: array, items: {type: string}}
         topics: {type: array, items: {type: string}}
         groups: {type: array, items: {type: string}}
@@ -2393,10 +2429,10 @@ components:
         delegation_tokens: {type: array, items: {type: string}}
         tokens_of: {type: array, items: {type: string}}
         cluster: {type: boolean}
-        prefix: {type: boolean, description: The names are prefixes.}
+        prefix: {type: boolean, description: Treats the resource names as prefixes.}
         hosts: {type: array, items: {type: string}}
-        producer: {type: boolean, description: 'What a producer needs, in place of `operations`.'}
-        consumer: {type: boolean, description: What a consumer needs.}
+        producer: {type: boolean, description: Selects the permissions that a producer needs. Use it instead of `operations`.}
+        consumer: {type: boolean, description: Selects the permissions that a consumer needs.}
     Right:
       type: object
       required: [host, operation, resource_type, resource_name, pattern_type]
@@ -2425,12 +2461,12 @@ components:
       required: [allowed, reason, rule, principal, brokers_disagree]
       properties:
         principal: {type: string}
-        brokers_disagree: {type: boolean, description: 'Some brokers allow it and others do not. Then `allowed` is true.'}
+        brokers_disagree: {type: boolean, description: 'Some brokers allow the operation and others deny it. In that case, `allowed` is true.'}
         allowed: {type: boolean}
         reason: {type: string}
-        rule: {anyOf: [{$ref: '#/components/schemas/Rule'}, {type: 'null'}], description: The one that decides.}
+        rule: {anyOf: [{$ref: '#/components/schemas/Rule'}, {type: 'null'}], description: The ACL that determines the result.}
     Quota:
-      description: A null is not part of the entity, and an empty name stands for each.
+      description: A null field is not part of the quota entity. An empty name stands for the default entity.
       type: object
       required: [user, client_id, ip, quota, value]
       properties:
@@ -2456,7 +2492,7 @@ components:
         each_client_id: {type: boolean}
         ip: {type: string}
         each_ip: {type: boolean}
-        quotas: {type: array, items: {type: string}, description: 'Each is `NAME=VALUE` to set, or `NAME` to unset.'}
+        quotas: {type: array, items: {type: string}, description: 'Each item is `NAME=VALUE` to set a quota, or `NAME` to remove one.'}
     QuotaOutcome:
       allOf: [{$ref: '#/components/schemas/Outcome'}]
       type: object

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Checks that docs/reference/json-output.md is up to date; with --write, generates it.
 
-In ROWS, {Name} stands for the fields of that schema in docs/openapi.yaml, and {Name a b} for all but a and b. Only what the HTTP API
-lacks is spelt out.
+In ROWS, {Name} expands to the fields of that schema in docs/openapi.yaml, and {Name a b} to all of its fields except a and b. Fields are
+written out only if the HTTP API has no schema for them.
 """
 import pathlib
 import re
@@ -17,12 +17,15 @@ SCHEMAS = yaml.safe_load((ROOT / "docs/openapi.yaml").read_text())["components"]
 
 HEAD = """# JSON output
 
-This page is generated from `docs/openapi.yaml` by `tests/structure/json_output.py --write`. Change those files, not the page.
+This page is generated from `docs/openapi.yaml` by `tests/structure/json_output.py --write`. To change the page, edit those two files.
 
-With `--output json` a command prints one JSON document; `consume` and `produce` print one object per line. Later versions
-may add fields but do not remove any. Unknown values are `null`.
+With `--output json`, a command of the [CLI](cli.md) prints one JSON document. `consume` and `produce` print one object per line instead.
+Later versions may add fields, but will not remove any. An unknown value is `null`.
 
-| command | JSON |
+The table lists the field names, separated by spaces. The fields of a nested object or array follow its name in parentheses.
+[openapi.yaml](../openapi.yaml) has the types of most fields.
+
+| Command | JSON fields |
 |---|---|
 """
 
@@ -33,7 +36,7 @@ ROWS = """\
 `topic create` | array of {CreatedTopic}
 `topic delete` | array of {DeletedTopic}
 `topic add-partitions` | array of {NamedOutcome}
-`topic trim-prefix` | array of {TrimmedPartition}
+`topic trim-prefix` | array of {TrimmedPartition deleted_offsets}
 `config list`, `get` | array of `resource_type resource_name`, `configs` ({Setting})
 `config set`, `unset`, `topic alter-config` | array of {SettingsOutcome}
 `group list` | array of {GroupRow reason activity}; with `--lag` also `total_lag total_deleted_unread reason`
@@ -47,37 +50,37 @@ ROWS = """\
 `feature list` | array of `name level supported_min supported_max`; `upgrade`, `downgrade`: `name previous_level level`
 `apply` | array of `type name field actual declared deleted status reason where`. `status` is `CREATED`, `CHANGED`, `WOULD-CREATE`, \
 `WOULD-CHANGE`, `LEFT`, `FAILED`, or `UNKNOWN` after an interruption
-`quota list`, `show` | array of {Quota}; null: not part of the entity, empty: each
+`quota list`, `show` | array of {Quota}. A `null` field is not part of the quota entity, and an empty name stands for the default entity
 `quota set`, `unset` | array of {QuotaOutcome}
 `acl list`, `add`, `remove` | array of {Rule}
 `acl check`, `show` | array of {Verdict}
 `link list` | array of {LinkRow}
 `link describe` | {Link}
 `link create`, `alter`, `pause`, `resume`, `waive`, `delete` | array of {NamedOutcome}
-`link promote`, `failover`, `pause` and `resume` with `--topic` | array of {MirrorState}
+`link promote`, `failover`; `pause` and `resume` with `--topic` | array of {MirrorState}
 `link failback` | array of {Cut}; `cut_records` is `null` except in a dry run
 `link rewind` | array of {Rewind}
 `replay` | {Replay}; in a dry run with a filter, each partition also has `matching_records`
-`archive status` | {Archive}; `broker` is -1 for problems of the whole cluster
+`archive status` | {Archive}. `broker` is -1 if a problem affects the whole cluster
 `archive check` | array of `broker store fault`, `abilities` (`ability fault`)
 `archive verify` | `cluster_id deep settings_fault`, `topics` (`topic topic_id objects bytes waiting status`, `findings` (`kind partition \
 start_offset end_offset message`))
 `archive rewrite-hourly` | array of `topic partition key`
-`archive list` | array of names
+`archive list` | array of topic names
 `archive resume` | `was_held`
-`archive settings` | array of items with `type`: `config` (`name value`), `user` (`name mechanism iterations`), `quota` (`entity name \
+`archive settings` | array of objects whose fields depend on `type`: `config` (`name value`), `user` (`name mechanism iterations`), `quota` (`entity name \
 value`), `acl` ({Rule})
 `restore` | array of {RestoredTopic}; with `--wait` also `records records_exact transactions_in_doubt`
 `group restore` | array of `group topic partition offset error`
-`platform leftovers` | one object per line, as of `consume`
-`platform recover` | `cluster_id`, `topics` as of `restore`, `partitions` (`topic partition end_offset archived_until`, `later_copies` \
+`platform leftovers` | one object per line, as for `consume`
+`platform recover` | `cluster_id`, `topics` (as for `restore`), `partitions` (`topic partition end_offset archived_until`, `later_copies` \
 (`cluster topic end_offset`)), `deleted_topics unarchived_topics`
 `cluster info` | {Cluster}
 `cluster health` | {Health}
 `cluster set-feature` | array of `name level error message`
 `broker can-stop` | {StopVerdict}
 `broker logs` | array of `topic partition log_dir bytes state lag`; `move-log`: `topic partition error`
-`broker list` | array of {Broker}. A broker is `silent` if it counts as running but does not answer
+`broker list` | array of {Broker}. A broker is `silent` if the cluster considers it running but it does not respond
 `broker drain`, `undrain`, `decommission`, `replace`, `topic reassign`, `cancel-moves` | array of {Move}
 `topic moves` | array of {RunningMove}
 `topic elect` | array of {Election}
@@ -89,10 +92,11 @@ value`), `acl` ({Rule})
 `user list` | array of `name mechanism iterations used_by_nodes`
 `user delete` | array of {DeletedUser}
 `profile list` | array of `name current brokers protocol user`
-`produce` | for each record `topic partition offset timestamp`
-`consume` | for each record `topic partition offset timestamp key value headers`; bytes that are not UTF-8 are in `key_base64` and \
-`value_base64`. With a schema: its id in `key_schema` and `value_schema`, and what it has decoded in `key_json` and `value_json`
-`schema list` | array of {SubjectRow}; for one subject, array as `schema get`
+`produce` | one object per record: `topic partition offset timestamp`
+`consume` | one object per record: `topic partition offset timestamp key value headers`. A key or value that is not valid UTF-8 is in \
+`key_base64` or `value_base64`. If it has a schema, the schema ID is in `key_schema` or `value_schema`, and the decoded content is in \
+`key_json` or `value_json`
+`schema list` | array of {SubjectRow}; for one subject, an array of the objects that `schema get` prints
 `schema get` | {SchemaVersion}
 `schema register` | {RegisteredSchema}
 `schema check` | `subject compatible reasons`

@@ -1,5 +1,6 @@
 // Declares the verbs of `tributary cluster`.
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -39,6 +40,7 @@ struct HealthCheck {
   std::vector<LogDir> log_dirs;
   std::vector<VoterHealth> voters;
   std::vector<Problem> problems;
+  std::map<int32_t, std::string> unresponsive_brokers = {};  // with the cause
 };
 Json to_json(const HealthCheck& health);
 Result<HealthCheck> cluster_health(Session& session, const ClusterHealthOptions& options);

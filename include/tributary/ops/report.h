@@ -16,6 +16,7 @@ struct Remark {
   bool is_failure = false;  // else a note
   std::string text;
   wire::ErrorCode code = wire::ErrorCode::kNone;  // if a broker has answered with one
+  bool is_warning = false;                        // only a note can be one
 };
 
 class Report {
@@ -31,6 +32,10 @@ class Report {
   void note(std::string_view text);
   // A note that is best read after the result. A listener gets it only with pass_footnotes().
   void footnote(std::string text);
+  // Like note() and footnote(), for a loss, a risk or a required next step that applies to this very case.
+  // The console shows these at once, and folds the other notes away.
+  void warn(std::string_view text);
+  void warn_last(std::string text);
   // Makes footnotes of all failures and notes from now on, until pass_footnotes().
   void begin_footnotes() { in_footnotes_ = true; }
   void pass_footnotes();

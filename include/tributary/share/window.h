@@ -69,6 +69,14 @@ struct Failed {
   bool operator==(const Failed&) const = default;
 };
 
+// Counts the unfinished records of a window.
+struct InFlight {
+  int64_t locked = 0, awaiting_redelivery = 0, awaiting_dead_letter = 0;
+  int16_t most_deliveries = 0;
+  Offset most_delivered = -1;  // the first record with that many deliveries
+  bool operator==(const InFlight&) const = default;
+};
+
 class Window {
  public:
   explicit Window(const State& stored);
@@ -89,6 +97,7 @@ class Window {
   int64_t release(Holder holder, const Terms& terms);
   int64_t expire_locks(int64_t now_ms, const Terms& terms);
   int64_t next_expiry_ms() const;
+  InFlight in_flight() const;
 
   // Returns only records whose state take_changes() has returned.
   std::vector<Failed> awaiting_dead_letters() const;

@@ -6,7 +6,9 @@
 #include "archive/hourly_writer.h"
 #include "groups/group_lag.h"
 #include "shard/ask_shard.h"
+#include "shares/shard_shares.h"
 #include "tributary/reports/activity.h"
+#include "tributary/reports/shares.h"
 
 namespace tributary::broker {
 namespace {
@@ -234,6 +236,34 @@ void tell_client_metrics(Shard& shard, reports::SomeClients asked, TakeParts don
                                      done = std::move(done)] { done(in_parts(metrics.tell(asked))); });
 }
 
+// ---- share groups
+
+using InFlightRows = std::vector<reports::RecordsInFlight>;
+
+InFlightRows in_flight_at(Shard& shard, const std::string& group) {
+  InFlightRows rows;
+  for (const SharePartition* partition : shard.shares().all_of(group)) {
+    const control::TopicPtr topic = shard.image()->find_topic(partition->key().topic);
+    if (!topic || !partition->window()) continue;
+    const share::InFlight sum = partition->window()->in_flight();
+    rows.push_back({topic->name, partition->key().partition, sum.locked, sum.awaiting_redelivery,
+                    sum.awaiting_dead_letter, sum.most_deliveries, sum.most_delivered});
+  }
+  return rows;
+}
+
+void tell_in_flight(Shard& shard, const reports::OneGroup& asked, TakeParts done) {
+  ask_shards(
+      shard.node(), [group = asked.group](Shard& each) { return in_flight_at(each, group); },
+      [&pool = shard.node().disk_pool, done = std::move(done)](std::vector<InFlightRows>& by_shard) mutable {
+        net::post(pool, [by_shard = std::move(by_shard), done = std::move(done)]() mutable {
+          reports::Activity<reports::RecordsInFlight> all;
+          for (InFlightRows& some : by_shard) std::ranges::move(some, std::back_inserter(all.items));
+          done(in_parts(std::move(all)));
+        });
+      });
+}
+
 }  // namespace
 
 void ask_activity(Shard& shard, std::string_view question, TakeParts done) {
@@ -251,13 +281,15 @@ void ask_activity(Shard& shard, std::string_view question, TakeParts done) {
   if (ask == kTopicWriters.ask) return tell_writers(shard, kTopicWriters.read(question), std::move(done));
   if (ask == kClientMetrics.ask)
     return tell_client_metrics(shard, kClientMetrics.read(question), std::move(done));
+  if (ask == kRecordsInFlight.ask)
+    return tell_in_flight(shard, kRecordsInFlight.read(question), std::move(done));
   done(as_fault(kUnknownQuestion));
 }
 
 bool asks_for_clients(std::string_view question) {
   const std::string ask = reports::understood<reports::Asking<>>(question).ask;
   return ask == reports::kTopicReaders.ask || ask == reports::kTopicWriters.ask ||
-         ask == reports::kClientMetrics.ask;
+         ask == reports::kClientMetrics.ask || ask == reports::kRecordsInFlight.ask;
 }
 
 }  // namespace tributary::broker

@@ -26,6 +26,14 @@ SharePartition* ShardShares::find(std::string_view group, const share::Partition
   return found == partitions_.end() ? nullptr : found->second.get();
 }
 
+std::vector<const SharePartition*> ShardShares::all_of(std::string_view group) const {
+  std::vector<const SharePartition*> found;
+  for (const auto& [key, partition] : partitions_) {
+    if (key.second == group) found.push_back(partition.get());
+  }
+  return found;
+}
+
 tl::expected<SharePartition*, wire::ErrorCode> ShardShares::open(const std::string& group,
                                                                  const share::PartitionId& id) {
   if (const wire::ErrorCode error = why_not_served(id); error != wire::ErrorCode::kNone)

@@ -30,6 +30,7 @@ class ShardShares final : public ShardPart {
   // The partition must be one of this shard.
   wire::ErrorCode why_not_served(const share::PartitionId& id);
   SharePartition* find(std::string_view group, const share::PartitionId& id);
+  std::vector<const SharePartition*> all_of(std::string_view group) const;
   // Makes and loads it if necessary.
   tl::expected<SharePartition*, wire::ErrorCode> open(const std::string& group, const share::PartitionId& id);
   void remove(const SharePartition& partition);

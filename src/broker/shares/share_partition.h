@@ -13,6 +13,7 @@ class SharePartition final : public replica::ProgressObserver,
  public:
   SharePartition(ShardShares& owner, replica::Partition& partition, std::string group);
   const share::Key& key() const { return key_; }
+  const std::optional<share::Window>& window() const { return window_; }  // empty while it is loading
   void load();
   // Removes it from its owner, and tells all who wait.
   void end(wire::ErrorCode error);

@@ -133,6 +133,21 @@ Window::Window(const State& stored) : start_(stored.start) {
   tidy();
 }
 
+InFlight Window::in_flight() const {
+  InFlight sum;
+  for (const Range& range : ranges_) {
+    if (range.is_finished()) continue;
+    if (range.state == RecordState::kAcquired) sum.locked += range.size();
+    if (range.state == RecordState::kArchiving) sum.awaiting_dead_letter += range.size();
+    if (range.state == RecordState::kAvailable && range.deliveries > 0)
+      sum.awaiting_redelivery += range.size();
+    if (range.deliveries <= sum.most_deliveries) continue;
+    sum.most_deliveries = range.deliveries;
+    sum.most_delivered = range.first;
+  }
+  return sum;
+}
+
 std::optional<Offset> Window::next_offset(const Terms& terms) const {
   const auto available = std::ranges::find(ranges_, RecordState::kAvailable, &Range::state);
   if (available != ranges_.end()) return available->first;
@@ -174,10 +189,9 @@ tl::expected<void, Refusal> Window::check(Holder holder, const Ack& ack) const {
   for (size_t at = index_of(ack.first); at < ranges_.size() && ranges_[at].first <= ack.last; ++at) {
     if (was_skipped(ranges_[at])) continue;
     if (ranges_[at].state != RecordState::kAcquired || ranges_[at].holder != holder)
-      return refuse(
-          wire::ErrorCode::kInvalidRecordState,
-          "The member does not hold the record: it has acknowledged it before, or its lock has ended. See "
-          "share.record.lock.duration.ms.");
+      return refuse(wire::ErrorCode::kInvalidRecordState,
+                    "The member does not hold the record: the record was already acknowledged, or its lock "
+                    "has expired. See share.record.lock.duration.ms.");
   }
   return {};
 }

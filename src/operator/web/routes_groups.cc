@@ -1,5 +1,6 @@
 #include "routes.h"
 #include "tributary/ops/group_verbs.h"
+#include "tributary/ops/in_flight.h"
 #include "tributary/ops/txn_verbs.h"
 
 namespace tributary::web {
@@ -23,6 +24,8 @@ Reply get_lag(Call& call) {
   TRIBUTARY_ASSIGN(const auto found, ops::read_group_activity(call.session, {call.name()}, kMostLagPoints));
   return found.empty() ? Json(nullptr) : to_json(found.begin()->second);
 }
+
+Reply get_in_flight(Call& call) { return call.run(ops::read_in_flight, call.name()); }
 
 Reply post_seek(Call& call) {
   ops::GroupSeekOptions options;
@@ -61,6 +64,7 @@ constexpr Route kGroupRoutes[] = {
     {"GET", "/v1/groups/*", "group describe", get_group},
     {"DELETE", "/v1/groups/*", "group delete", delete_group},
     {"GET", "/v1/groups/*/lag", "", get_lag},
+    {"GET", "/v1/groups/*/in-flight", "", get_in_flight},
     {"DELETE", "/v1/groups/*/offsets", "group offset-delete", delete_offsets},
     {"POST", "/v1/groups/*/seek", "group seek", post_seek},
     {"GET", "/v1/transactions", "txn list", without_options<ops::txn_list>},

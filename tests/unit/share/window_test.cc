@@ -54,6 +54,15 @@ TEST_F(WindowTest, FailingRecords_ShareNoResponseWithOtherPartitions) {
   EXPECT_TRUE(alone.met_suspects);
 }
 
+TEST_F(WindowTest, InFlight_CountsTheUnfinishedRecords) {
+  terms_.has_dead_letters = true;
+  EXPECT_EQ(window_.in_flight(), InFlight{});
+  fetch(kAnn, 10);
+  ack(kAnn, {{0, 0, kReject}, {1, 2, kAccept}, {3, 5, kRelease}});
+  fetch(kBob, 1, true);
+  EXPECT_EQ(window_.in_flight(), (InFlight{5, 2, 1, 2, 3}));
+}
+
 TEST_F(WindowTest, Acquire_CutsAtTheBatchSize) {
   EXPECT_THAT(fetch(kAnn, 500, false, 15), ElementsAre(Acquired{0, 19, 1}, Acquired{20, 29, 1}));
 }

@@ -55,11 +55,11 @@ void note_principals(Report& report, const AclOptions& typed, const AclOptions& 
   for (size_t i = 0; i < typed.principals.size(); ++i) {
     const std::string& principal = meant.principals[i];
     if (principal != typed.principals[i] && typed.principals[i].find(':') != std::string::npos)
-      report.footnote(fmt::format("{} stands for {}", shown(typed.principals[i]), shown(principal)));
+      report.footnote(fmt::format("{} is interpreted as {}", shown(typed.principals[i]), shown(principal)));
     if (principal.starts_with("Group:"))
-      report.footnote(
-          fmt::format("clients of Tributary are users, so {} matches none of them; a user of that name is {}",
-                      shown(principal), shown("User:" + principal)));
+      report.warn_last(fmt::format(
+          "Tributary has only User principals, so {} matches no client; a user with that name is written {}",
+          shown(principal), shown("User:" + principal)));
   }
 }
 
@@ -69,7 +69,9 @@ void spare_successors(Report& report, const AclOptions& typed, AccessRules& rule
     const std::string meant = principal_meant(principal);
     if (meant == principal || std::ranges::count(rules, principal, &Rule::principal) == 0) continue;
     if (std::erase_if(rules, [&](const Rule& rule) { return rule.principal == meant; }) > 0)
-      report.footnote(fmt::format("the rules of {} stay; to remove them, write it with User:", shown(meant)));
+      report.warn_last(
+          fmt::format("the ACLs of {} are kept; to remove them, write the principal with the User: prefix",
+                      shown(meant)));
   }
 }
 
@@ -81,7 +83,7 @@ Status check_can_match(const security::Rule& rule) {
     return wrong(fmt::format("write User:{}", name));
   if (rule.resource_type == AclResourceType::kTopic &&
       rule.resource_name.find_first_of(", ") != std::string::npos)
-    return wrong("a rule has one user and one topic; repeat --topic");
+    return wrong("an ACL applies to one user and one topic; repeat --topic for each topic");
   return {};
 }
 
@@ -92,10 +94,10 @@ Status check_is_one_user(Session& session, const std::string& principal) {
       std::ranges::count(user_names(session.cluster()).value_or(std::vector<std::string>()), name) > 0)
     return {};
   session.report.offer_force();
-  return wrong(fmt::format(
-      "a rule has one user and one topic, and there is no user {}; name several users with blanks "
-      "between them, or give --force if this is one name",
-      shown(name)));
+  return wrong(
+      fmt::format("an ACL applies to one user and one topic, and there is no user {}; separate several users "
+                  "with spaces, or use --force if this is a single name",
+                  shown(name)));
 }
 
 std::vector<AclResource> resources_of(const AclOptions& options) {
@@ -123,7 +125,7 @@ Result<std::set<AclOperation>> operations_for(const AclOptions& options, AclReso
   for (const std::string& name : options.operations) {
     const AclOperation operation = operation_named(name);
     if (operation == kUnknown || operation == kAny)
-      return wrong(fmt::format("'{}' is no operation; --help lists them", name));
+      return wrong(fmt::format("'{}' is not an operation; --help lists them", name));
     // Kafka also honours DELETE on the cluster, for all topics.
     if (operation == kAll || type == AclResourceType::kAny ||
         std::ranges::count(operations_of(type), operation) > 0 ||
@@ -144,12 +146,13 @@ bool names_operations(const AclOptions& options) {
 // Returns each resource with each of its operations. Nothing on the command line may be without effect.
 Result<std::vector<std::pair<AclResource, AclOperation>>> rights_named(const AclOptions& options) {
   const std::vector<AclResource> resources = resources_of(options);
-  if (resources.empty()) return wrong("name a resource: --topic, --group, --transactional-id or --cluster");
-  if (!names_operations(options)) return wrong("give --operation, --producer or --consumer");
+  if (resources.empty())
+    return wrong("specify a resource: --topic, --group, --transactional-id or --cluster");
+  if (!names_operations(options)) return wrong("specify --operation, --producer or --consumer");
   if ((options.producer || options.consumer) && options.topics.empty())
     return wrong("--producer and --consumer need --topic");
   if (options.consumer && options.groups.empty())
-    return wrong("--consumer needs --group; for a consumer without one, give --operation read");
+    return wrong("--consumer needs --group; for a consumer without one, use --operation read");
   std::vector<std::pair<AclResource, AclOperation>> rights;
   for (const AclResource& resource : resources) {
     TRIBUTARY_ASSIGN(const auto operations, operations_for(options, resource.type));
@@ -201,13 +204,15 @@ Result<AccessRules> select_rules(Session& session, const AclOptions& typed, bool
 
 // The principals have their types already.
 Result<AccessRules> rules_named(const AclOptions& options) {
-  if (options.principals.empty()) return wrong("name a principal, such as User:anna");
+  if (options.principals.empty()) return wrong("specify a principal, such as User:anna");
   TRIBUTARY_ASSIGN(const auto rights, rights_named(options));
   std::set<Rule> rules;
   for (const std::string& given :
        options.hosts.empty() ? std::vector{std::string(kWildcard)} : options.hosts) {
     const auto host = security::address_text(given);
-    if (!host) return wrong(fmt::format("'{}' is no IP address or network; rules know no host names", given));
+    if (!host)
+      return wrong(
+          fmt::format("'{}' is not an IP address or network; ACLs do not support host names", given));
     for (const std::string& principal : options.principals) {
       for (const auto& [resource, operation] : rights)
         rules.insert({resource.type, std::string(resource.name), pattern_of(options, resource), principal,
@@ -220,7 +225,7 @@ Result<AccessRules> rules_named(const AclOptions& options) {
     const bool has_star = rule.resource_name.ends_with('*');
     if (has_star && (rule.resource_name != kWildcard || options.prefix) &&
         rule.resource_type == AclResourceType::kTopic)
-      return wrong("no topic has * in its name; give --prefix without the *, or * alone for all topics");
+      return wrong("a topic name cannot contain *; use --prefix without the *, or * alone for all topics");
   }
   return AccessRules(rules.begin(), rules.end());
 }
@@ -245,8 +250,8 @@ Status add_open_uses(const std::vector<BrokerAccess>& brokers, AccessRules& rule
   std::set<Rule> all(rules.begin(), rules.end());
   for (const BrokerAccess& broker : brokers) {
     if (broker.fault && broker.runs)
-      return fail(Errc::kBusy, fmt::format("--as-used needs to know what broker {} has seen: {}", broker.id,
-                                           broker.fault->message));
+      return fail(Errc::kBusy, fmt::format("--as-used needs the access that broker {} has recorded: {}",
+                                           broker.id, broker.fault->message));
     for (const Rule& use : broker.open_uses) {
       if (decide_pattern({"", false}, named, use, use.operation).allowed) continue;
       for (Rule rule : rules) {
@@ -270,11 +275,11 @@ Result<std::vector<ListedRule>> change_rules(Session& session, const std::vector
   const bool adds = !change.added.empty();
   const AccessRules& asked = adds ? change.added : change.removed;
   if (change.dry_run)
-    session.report.close_with(fmt::format("dry run: these rules would be {}", adds ? "added" : "removed"));
+    session.report.close_with(fmt::format("dry run: these ACLs would be {}", adds ? "added" : "removed"));
   TRIBUTARY_ASSIGN(const AccessRules done, change.dry_run
                                                ? Result<AccessRules>(asked)
                                                : (adds ? create_rules : delete_rules)(session, asked));
-  if (!done.empty()) add_footnotes(session.report, sentences);
+  if (!done.empty()) add_warnings(session.report, sentences);
   return as_listed(done);
 }
 
@@ -299,7 +304,7 @@ void note_differences(Report& report, const std::vector<BrokerAccess>& brokers) 
   std::vector<std::string> parts;
   parts.reserve(by_settings.size());
   for (const auto& [settings, ids] : by_settings)
-    parts.push_back(fmt::format("{} at {}", settings, name_brokers(ids)));
+    parts.push_back(fmt::format("{} on {}", settings, name_brokers(ids)));
   report.footnote(fmt::format("the brokers disagree: {}. Give all of them the same settings",
                               fmt::join(parts, ", but ")));
 }
@@ -308,15 +313,16 @@ void note_differences(Report& report, const std::vector<BrokerAccess>& brokers) 
 void note_no_rules(Report& report, const std::vector<BrokerAccess>& brokers) {
   const bool is_open = std::ranges::any_of(brokers, &BrokerAccess::allows_by_default);
   report.footnote(
-      is_open ? "the cluster has no rules, and allow.everyone.if.no.acl.found lets everybody do everything"
-              : "the cluster has no rules");
+      is_open
+          ? "the cluster has no ACLs, and allow.everyone.if.no.acl.found allows every client to do everything"
+          : "the cluster has no ACLs");
 }
 
 Result<Judge> read_judge(Session& session) {
   TRIBUTARY_ASSIGN(auto brokers, read_broker_access(session.cluster()));
   for (const BrokerAccess& broker : brokers) {
     if (!broker.fault || broker.fault->code == Errc::kDenied) continue;
-    const std::string text = "what it would decide is unknown: " + broker.fault->message;
+    const std::string text = "its authorization decision is unknown: " + broker.fault->message;
     if (broker.runs) session.report.failure(name_brokers({broker.id}), text);
     if (!broker.runs) session.report.footnote(fmt::format("broker {}: {}", broker.id, text));
   }
@@ -327,8 +333,8 @@ Result<Judge> read_judge(Session& session) {
                    all_rules(session.cluster(), enforcing == brokers.end() ? kAnyBroker : enforcing->id));
   if (std::ranges::none_of(brokers, &BrokerAccess::shows_settings))
     session.report.note(
-        "the broker shows no super.users, so this assumes that there are none, and that "
-        "allow.everyone.if.no.acl.found is false");
+        "the broker does not report super.users, so this result assumes that there are no super users and "
+        "that allow.everyone.if.no.acl.found is false");
   note_differences(session.report, brokers);
   if (all.empty()) note_no_rules(session.report, brokers);
   Rules rules = index_rules(all);
@@ -338,8 +344,8 @@ Result<Judge> read_judge(Session& session) {
 std::string reason_text(const Decision& decision) {
   if (decision.rule != nullptr) return to_text(*decision.rule);
   if (decision.reason == Decision::Reason::kSuperUser) return "super.users";
-  return decision.allowed ? "no rule covers it, and allow.everyone.if.no.acl.found is true"
-                          : "no rule allows it";
+  return decision.allowed ? "no ACL covers it, and allow.everyone.if.no.acl.found is true"
+                          : "no ACL allows it";
 }
 
 // `right` has the resource pattern, the host and the operation.
@@ -349,7 +355,7 @@ AclVerdict verdict_of(const Rule& right, const Decision& decision) {
 }
 
 AclVerdict verdict_at(const BrokerAccess& broker, const Rules& rules, const Rule& right) {
-  if (!broker.has_authorizer) return {right, true, "it has no authorizer", std::nullopt};
+  if (!broker.has_authorizer) return {right, true, "the broker has no authorizer", std::nullopt};
   const Authorizer authorizer = broker.authorizer();
   const Decision narrow = decide_pattern(authorizer, rules, right, right.operation);
   if (narrow.allowed || right.resource_type != AclResourceType::kTopic ||
@@ -370,7 +376,7 @@ AclVerdict verdict_of_all(const Judge& judge, const Rule& right) {
   }
   if (allowing.empty() || denying.empty()) return allowing.empty() ? denied : allowed;
   allowed.brokers_disagree = true;
-  allowed.reason = fmt::format("allowed at {}: {}; but not at {}: {}", name_brokers(allowing), allowed.reason,
+  allowed.reason = fmt::format("allowed on {}: {}; but not on {}: {}", name_brokers(allowing), allowed.reason,
                                name_brokers(denying), denied.reason);
   return allowed;
 }
@@ -408,7 +414,8 @@ Result<std::vector<ListedRule>> acl_list(Session& session, const AclOptions& opt
 Result<std::vector<ListedRule>> acl_add(Session& session, const AclOptions& typed) {
   const AclOptions options = acl::with_principals_meant(session.cluster(), typed);
   acl::note_principals(session.report, typed, options);
-  if (options.as_used && options.deny) return acl::wrong("--as-used adds rules that allow; leave out --deny");
+  if (options.as_used && options.deny)
+    return acl::wrong("--as-used adds only ACLs that allow access; omit --deny");
   TRIBUTARY_ASSIGN(AccessRules rules, acl::rules_named(options));
   for (const std::string& principal : options.principals) {
     if (!options.force) TRIBUTARY_TRY(acl::check_is_one_user(session, principal));
@@ -423,12 +430,11 @@ Result<std::vector<ListedRule>> acl_add(Session& session, const AclOptions& type
 // Removes exactly the rules that it has listed, so the dry run shows what a real one does.
 Result<std::vector<ListedRule>> acl_remove(Session& session, const AclOptions& options) {
   if (options.all == (!options.principals.empty() || !acl::resources_of(options).empty()))
-    return acl::wrong("name a principal or a resource, or else give --all");
+    return acl::wrong("specify a principal or a resource, or use --all");
   TRIBUTARY_ASSIGN(AccessRules rules, acl::select_rules(session, options, false));
   acl::spare_successors(session.report, options, rules);
   if (rules.empty() && !options.all)
-    return fail(Errc::kNotFound,
-                "there is no such rule; 'acl list' also shows those with a prefix or a wildcard");
+    return fail(Errc::kNotFound, "there is no such ACL; 'acl list' also shows prefixed and wildcard ACLs");
   TRIBUTARY_ASSIGN(AccessRules before, acl::all_rules(session.cluster()));
   TRIBUTARY_ASSIGN(const auto brokers, read_broker_access(session.cluster()));
   return acl::change_rules(session, brokers,
@@ -437,12 +443,12 @@ Result<std::vector<ListedRule>> acl_remove(Session& session, const AclOptions& o
 
 Result<std::vector<AclVerdict>> acl_check(Session& session, const AclOptions& options) {
   using security::AclOperation;
-  if (options.principals.size() != 1) return acl::wrong("name one principal, such as User:anna");
+  if (options.principals.size() != 1) return acl::wrong("specify exactly one principal, such as User:anna");
   const AclOptions meant = acl::with_principals_meant(session.cluster(), options);
   acl::note_principals(session.report, options, meant);
   TRIBUTARY_ASSIGN(const AccessRules asked, acl::rules_named(meant));
   if (std::ranges::count(asked, AclOperation::kAll, &security::Rule::operation) > 0)
-    return acl::wrong("no request needs 'all'; name the operations, or run 'acl show'");
+    return acl::wrong("no request needs 'all'; specify the operations, or run 'acl show'");
   TRIBUTARY_ASSIGN(const acl::Judge judge, acl::read_judge(session));
   std::vector<AclVerdict> verdicts;
   for (const security::Rule& right : asked) {
@@ -460,14 +466,13 @@ Result<std::vector<AclVerdict>> acl_check(Session& session, const AclOptions& op
     return rule.host != security::kWildcard && acl::is_about(rule, asked.front().principal);
   };
   if (options.hosts.empty() && std::ranges::any_of(judge.all, depends_on_host))
-    session.report.footnote(
-        "some rules of this user are for certain hosts only; --host takes them into account");
+    session.report.footnote("some ACLs of this user apply only to certain hosts; use --host to include them");
   return verdicts;
 }
 
 Result<std::vector<AclVerdict>> acl_show(Session& session, const AclOptions& options) {
   using namespace security;
-  if (options.principals.size() != 1) return acl::wrong("name one principal, such as User:anna");
+  if (options.principals.size() != 1) return acl::wrong("specify exactly one principal, such as User:anna");
   TRIBUTARY_ASSIGN(const acl::Judge judge, acl::read_judge(session));
   const AclOptions meant = acl::with_principals_meant(session.cluster(), options);
   acl::note_principals(session.report, options, meant);
@@ -494,10 +499,10 @@ Result<std::vector<AclVerdict>> acl_show(Session& session, const AclOptions& opt
   }
   if (std::ranges::any_of(judge.brokers, &BrokerAccess::allows_by_default)) {
     session.report.note(
-        "allow.everyone.if.no.acl.found is true: everybody may also do everything with resources that no "
-        "rule covers");
+        "allow.everyone.if.no.acl.found is true: every client also has full access to resources that no ACL "
+        "covers");
   } else if (verdicts.empty()) {
-    session.report.note(fmt::format("no rule is about {}, so it may do nothing", principal));
+    session.report.note(fmt::format("no ACL applies to {}, so it has no permissions", principal));
   }
   return verdicts;
 }

@@ -44,10 +44,10 @@ std::string certain_lockout(const Cluster& cluster, const std::vector<BrokerAcce
   };
   if (std::ranges::all_of(mechanisms, stays)) return "";
   return fmt::format(
-      "{} is the nodes' own user: {} {}. Nodes could not connect to each other, and the console could not "
-      "undo it",
+      "{} is the inter-broker user: {} {}. Nodes would be unable to connect to each other, and the console "
+      "could not undo the change",
       printable(user), name_brokers(locked),
-      new_password ? "would be locked out by another password" : "would be locked out without it");
+      new_password ? "would be locked out by a different password" : "would be locked out without it");
 }
 
 // Nodes log in as super users, so other users need no proof.
@@ -80,21 +80,20 @@ Status guard_own_user(Session& session, const std::vector<BrokerAccess>& brokers
       if (broker.logins.empty()) (is_absent ? absent : silent).push_back(broker.id);
     }
     if (!absent.empty() && may_be_of_nodes(brokers, user)) {
-      danger =
-          fmt::format("{} is a super user, and may be the nodes' own user at {}, which cannot be asked now",
-                      printable(user), name_brokers(absent));
+      danger = fmt::format(
+          "{} is a super user, and may be the inter-broker user of {}, which cannot be reached now",
+          printable(user), name_brokers(absent));
     } else {
-      session.report.footnote(
-          fmt::format("it is unknown whether nodes log in as {}: no word of that came from {}",
+      session.report.warn_last(
+          fmt::format("cannot determine whether nodes authenticate as {}: no information from {}",
                       printable(user), name_brokers(absent.empty() ? silent : absent)));
     }
   }
   if (danger.empty()) return {};
-  if (force) return session.report.footnote(danger), Status{};
+  if (force) return session.report.warn_last(danger), Status{};
   session.report.offer_force();
-  return fail(
-      Errc::kUnsupported,
-      danger + ". Let all nodes log in as another user first, as docs/operate/sasl.md says, or give --force");
+  return fail(Errc::kUnsupported,
+              danger + ". Switch all nodes to another user first (see docs/operate/sasl.md), or use --force");
 }
 
 }  // namespace tributary::ops

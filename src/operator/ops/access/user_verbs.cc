@@ -85,7 +85,7 @@ void await_credentials(Session& session, const std::string& name, const UserCred
   for (const BrokerInfo& broker : metadata->brokers) {
     while (credentials_of(cluster, broker.id, name).value_or(expected) != expected) {
       if (!Cluster::pause(cluster.deadline()))
-        return session.report.note(fmt::format("broker {} has not heard of the change yet", broker.id));
+        return session.report.warn(fmt::format("broker {} has not received the change yet", broker.id));
     }
   }
 }
@@ -97,7 +97,7 @@ Status check_new_name(const std::string& name) {
   if (name.starts_with("User:"))
     return refuse(fmt::format("write the name without its type: {}", name.substr(5)));
   if (name == "*" || name == "ANONYMOUS")
-    return refuse(fmt::format("in rules, {} stands for other clients too; choose another name", name));
+    return refuse(fmt::format("in ACLs, {} also matches other clients; choose another name", name));
   return {};
 }
 
@@ -118,8 +118,9 @@ Status check_password_options(const UserPasswordOptions& options) {
                 fmt::format("the iterations must be between {} and {}", kFewestIterations, kMostIterations));
   for (const std::string& mechanism : options.mechanisms) {
     if (mechanism != scram_name(kScramSha256) && mechanism != scram_name(kScramSha512))
-      return fail(Errc::kInvalidArgument,
-                  fmt::format("'{}' is no mechanism; use SCRAM-SHA-256 or SCRAM-SHA-512", mechanism));
+      return fail(
+          Errc::kInvalidArgument,
+          fmt::format("'{}' is not a SCRAM mechanism; use SCRAM-SHA-256 or SCRAM-SHA-512", mechanism));
   }
   return {};
 }
@@ -167,9 +168,9 @@ Status delete_user(Session& session, const std::vector<BrokerAccess>& brokers, c
   if (credentials.empty()) return fail(Errc::kNotFound, "there is no such user");
   TRIBUTARY_TRY(guard_own_user(session, brokers, name, std::nullopt, options.force));
   if (options.dry_run) {
-    session.report.footnote(
-        fmt::format("user {} could no longer log in; its open connections and its access rules would stay",
-                    printable(name)));
+    session.report.footnote(fmt::format(
+        "user {} would no longer be able to authenticate; its open connections and its ACLs would remain",
+        printable(name)));
     return {};
   }
   for (const auto& [mechanism, iterations] : credentials) {
@@ -230,8 +231,8 @@ Result<ChangedUser> user_passwd(Session& session, const UserPasswordOptions& opt
   TRIBUTARY_TRY(guard_own_user(session, brokers, options.name, options.password, options.force));
   TRIBUTARY_ASSIGN(ChangedUser user, set_password(session, options, std::move(credentials)));
   if (options.dry_run)
-    session.report.footnote(
-        fmt::format("user {} could no longer log in with the old password", printable(options.name)));
+    session.report.footnote(fmt::format(
+        "user {} would no longer be able to authenticate with the old password", printable(options.name)));
   return user;
 }
 

@@ -15,9 +15,10 @@ using Names = std::vector<std::string>;
 
 std::string offer_clusters(const Names& clusters) {
   if (clusters.empty())
-    return "it has no cluster at all. If 'archive status' shows records that wait, try again after their "
-           "upload; otherwise check the bucket and the prefix in the brokers' settings";
-  return fmt::format("give --cluster=ID with one of the clusters that it has: {}", fmt::join(clusters, ", "));
+    return "it contains no clusters. If 'archive status' shows records waiting to be uploaded, try again "
+           "after the upload; otherwise check the bucket and the prefix in the broker configuration";
+  return fmt::format("use --cluster=ID with one of the clusters in the archive: {}",
+                     fmt::join(clusters, ", "));
 }
 
 // `found` has the topics of this name, the oldest first.
@@ -33,22 +34,22 @@ void note_others(Session& session, const std::string& topic, const std::vector<S
     std::string records = until > 0 ? ", with records until " + to_rfc3339(until) : "";
     if (until == 0) records = ", without records";
     if (!one.unfinished_copy_of.empty()) records = ", an unfinished restore";
-    session.report.note(
-        fmt::format("{}: the archive also has {} topic of this name{}; --topic-id {} chooses it", topic, age,
-                    records, one.id));
+    session.report.warn(
+        fmt::format("{}: the archive also has {} topic with this name{}; --topic-id {} selects it", topic,
+                    age, records, one.id));
   }
 }
 
 void note_lost_settings(Session& session, const ArchivedTopic& topic, const std::string& damage) {
   if (!damage.empty())
-    session.report.note(
+    session.report.warn(
         fmt::format("{}: {}{}", topic.name, damage,
                     topic.has_settings ? "; the topic gets older settings, so check them" : ""));
   if (!topic.has_settings)
-    session.report.note(
-        fmt::format("{}: the archive has no settings of this topic. It gets the defaults, but its records "
-                    "do not expire; set retention.ms and cleanup.policy as it had them",
-                    topic.name));
+    session.report.warn(fmt::format(
+        "{}: the archive has no settings for this topic. The topic gets the defaults, except that its "
+        "records do not expire; set retention.ms and cleanup.policy to their original values",
+        topic.name));
 }
 
 void add_finding(const reports::SpanFinding& found, ArchivedTopic& topic) {
@@ -76,7 +77,7 @@ Status inspect_span(Session& session, const ArchiveSource& source, ArchivedTopic
     for (const auto& item : items) add_finding(item, topic);
     if (topic.ends.size() > first) continue;
     topic.ends.clear();
-    session.report.note(
+    session.report.warn(
         fmt::format("{}: this broker's version cannot check the archive for gaps", topic.name));
     break;
   }
@@ -102,12 +103,10 @@ Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource&
                         id.empty() && !found.empty() ? choose_archived(found).id : id, &StoredTopic::id);
   if (chosen == found.rend()) {
     TRIBUTARY_TRY(list_archived_topics(session, source.cluster));
-    return fail(
-        Errc::kNotFound,
-        fmt::format(
-            "cluster {} has archived no topic {}{}; 'archive list' shows its topics, and 'archive list "
-            "--clusters' the clusters that you can name with --cluster",
-            source.cluster, name, id.empty() ? "" : " with this id"));
+    return fail(Errc::kNotFound,
+                fmt::format("cluster {} has archived no topic {}{}; 'archive list' shows its topics, and "
+                            "'archive list --clusters' the clusters that you can select with --cluster",
+                            source.cluster, name, id.empty() ? "" : " with this ID"));
   }
   ArchivedTopic topic{name,
                       chosen->id,
@@ -123,8 +122,8 @@ Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource&
   if (source.names_namesakes) note_others(session, name, found, topic.id);
   if (!chosen->unfinished_copy_of.empty())
     session.report.failure(
-        name, fmt::format("the archive has only an unfinished restore of it, which may lack records. Restore "
-                          "its source instead, which is {} as CLUSTER/TOPIC/TOPIC-ID",
+        name, fmt::format("the archive has only an unfinished restore of this topic, which may lack records. "
+                          "Restore its source instead: {} (CLUSTER/TOPIC/TOPIC-ID)",
                           chosen->unfinished_copy_of));
   note_lost_settings(session, topic, chosen->damage);
   TRIBUTARY_TRY(inspect_span(session, source, topic));
@@ -149,7 +148,7 @@ Status check_archiving_cluster(Session& session, const std::string& cluster) {
   TRIBUTARY_ASSIGN(const Names clusters, read_archive_contents<std::string>(session, ""));
   if (std::ranges::find(clusters, cluster) != clusters.end()) return {};
   return fail(Errc::kNotFound,
-              fmt::format("the archive has nothing of cluster {}; {}", cluster, offer_clusters(clusters)));
+              fmt::format("the archive has no data of cluster {}; {}", cluster, offer_clusters(clusters)));
 }
 
 }  // namespace tributary::ops

@@ -35,7 +35,7 @@ Result<link::TimeSpan> times_of(Session& session, const ReplayOptions& options) 
     if (*until > now)
       return fail(
           Errc::kInvalidArgument,
-          fmt::format("--to is in the future: {} (UTC); leave it out to copy all that the topic has now",
+          fmt::format("--to is in the future: {} (UTC); omit it to copy everything that the topic has now",
                       to_rfc3339(*until)));
   }
   if (!options.from.empty()) {
@@ -43,7 +43,7 @@ Result<link::TimeSpan> times_of(Session& session, const ReplayOptions& options) 
     TRIBUTARY_TRY(check_past("--from", options.from, *from, now));
     if (until && *from >= *until) return fail(Errc::kInvalidArgument, "--to must be later than --from");
   }
-  if (from || until) session.report.note("the span is " + describe_span(from, until, now));
+  if (from || until) session.report.note("the time range is " + describe_span(from, until, now));
   return link::TimeSpan{from.value_or(INT64_MIN), until.value_or(INT64_MAX)};
 }
 
@@ -84,7 +84,7 @@ Status add_archived(Session& session, ReplayPlan& plan, const Spans& kept) {
   if (is_cut && !has_answered(session, spans)) return {};
   for (const auto& [id, entry] : spans) {
     if (entry.error == wire::ErrorCode::kNone) continue;
-    session.report.note("records that only the archive has are left out, whatever their timestamps are: " +
+    session.report.warn("records that only the archive has are skipped, regardless of their timestamps: " +
                         describe(entry.error, entry.notes.fault));
     plan.is_complete = false;
     return {};
@@ -95,7 +95,7 @@ Status add_archived(Session& session, ReplayPlan& plan, const Spans& kept) {
     added += std::max<Offset>(kept.at({plan.topic, part.partition}).span.start - part.start, 0);
   if (added == 0 && !is_cut) return {};
   if (added > 0)
-    session.report.note(fmt::format(
+    session.report.warn(fmt::format(
         "the topic no longer has {} of these offsets; the brokers read them from the archive", added));
   plan.parts = std::move(parts);
   plan.reach = Reach::kWholeArchive;
@@ -141,13 +141,13 @@ Status count_matching(Session& session, const ReplayOptions& options, ReplayPlan
     (part++)->matching = count.kept;
     unparsable.add(count.unparsable);
     if (count.end < range.until)
-      session.report.note(
+      session.report.warn(
           fmt::format("partition {} is counted up to offset {}, where an open transaction begins",
                       range.partition.second, count.end));
   }
   if (unparsable.count > 0)
-    session.report.note(fmt::format(
-        "records that would be left out because the filter cannot read their values: {}, such as {}",
+    session.report.warn(fmt::format(
+        "records that would be skipped because the filter cannot read their values: {}, such as {}",
         unparsable.count, unparsable.example()));
   return {};
 }
@@ -165,9 +165,10 @@ void comment_on_parts(Session& session, const ReplayOptions& options, const Repl
   }
   if (!plan.parts.empty() && plan.parts.front().matching) return;
   if (plan.definition.times.is_limited())
-    session.report.note("of these offsets, only the records whose own timestamp is in the span are copied");
+    session.report.note("in these offset ranges, only records with a timestamp in the time range are copied");
   if (!options.filter.empty())
-    session.report.note("these offsets are counted before the filter; fewer records may be copied");
+    session.report.note(
+        "these offsets are counted before the filter is applied; fewer records may be copied");
 }
 
 // A topic whose configs are unknown may have dead letters of share groups.
@@ -200,8 +201,8 @@ Result<std::string> find_bare_letters(Session& session, const ReplayOptions& opt
     letters += static_cast<int64_t>(count.kept);
   }
   if (letters == 0) return "";
-  return fmt::format("{} without key and value cannot be sent back, such as {}: {}",
-                     number_of(letters, "dead letter"), first, kWhyLettersAreBare);
+  return fmt::format("{} without a key or value cannot be sent back, such as {}: {}",
+                     number_of(letters, "dead-letter record"), first, kWhyLettersAreBare);
 }
 
 // After a success, people empty the topic of dead letters. So a letter that is left out is a failure.
@@ -209,13 +210,13 @@ void report_bare_letters(Session& session, const ReplayOptions& options, ReplayP
   const auto found = find_bare_letters(session, options, plan);
   const std::string text =
       found ? *found
-            : "dead letters without key and value are left out, and could not be counted: " +
+            : "dead-letter records without a key or value are skipped, and could not be counted: " +
                   found.error().message;
   plan.leaves_letters_out = !text.empty();
   if (text.empty()) return;
   // A caller that gets an error from a replay which runs in the background would begin it again.
   const bool fails = !options.dry_run && options.counts_matches;
-  fails ? session.report.failure(plan.topic, text) : session.report.note(text);
+  fails ? session.report.failure(plan.topic, text) : session.report.warn(text);
 }
 
 // A replay takes only the exact language of links, so that a mistake does not become a search for words.
@@ -261,10 +262,9 @@ std::string json_of_replay(const ReplayOptions& options, const ReplayPlan& plan)
 Result<std::string> definition_for(const ReplayOptions& options, const ReplayPlan& plan) {
   std::string text = json_of_replay(options, plan);
   if (text.size() <= kLongestReplayDefinition) return text;
-  return fail(Errc::kInvalidArgument,
-              fmt::format("a link has no room for the offsets of {} partitions; replay fewer at a time with "
-                          "--partition",
-                          plan.parts.size()));
+  return fail(Errc::kInvalidArgument, fmt::format("the offsets of {} partitions do not fit in one link "
+                                                  "definition; replay fewer at a time with --partition",
+                                                  plan.parts.size()));
 }
 
 // Returns how many copies the link has if it replays this topic into the same target. Older versions defined
@@ -287,14 +287,13 @@ Result<std::vector<ConfigChange>> make_room_for_replay(Session& session, const R
   std::vector<ConfigChange> changes;
   for (const LinkStatus& link : links) {
     if (link.name == plan.link)
-      return fail(Errc::kExists, fmt::format("link {} exists already; choose another --name", link.name));
+      return fail(Errc::kExists, fmt::format("link {} already exists; choose another --name", link.name));
     const auto copies = copies_of_same_replay(link, plan, partitions);
     if (!copies) continue;
     if (!is_replayed(link, *copies))
-      return fail(Errc::kExists,
-                  fmt::format("link {0} still copies {1} into {2}; wait until it is done, or stop it with "
-                              "'link delete {0}'",
-                              link.name, plan.topic, plan.into));
+      return fail(Errc::kExists, fmt::format("link {0} is still copying {1} into {2}; wait until it is done, "
+                                             "or stop it with 'link delete {0}'",
+                                             link.name, plan.topic, plan.into));
     std::ranges::move(removal_of(link), std::back_inserter(changes));
   }
   return changes;
@@ -334,9 +333,9 @@ bool is_replayed(const LinkStatus& link, size_t copies) {
 }
 
 void note_open_transaction(Report& report, const PartitionId& id, Offset offset) {
-  report.note(
-      fmt::format("partition {} waits for an open transaction at offset {}; see tributary txn list -t {}",
-                  id.second, offset, id.first));
+  report.warn(fmt::format(
+      "partition {} is waiting for an open transaction at offset {}; see tributary txn list -t {}", id.second,
+      offset, id.first));
 }
 
 Json to_json(const ReplayPart& part) {
@@ -365,7 +364,7 @@ Json to_json(const ReplayPlan& plan) {
 
 Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& given) {
   ReplayOptions options = given;
-  if (options.topic == options.into) return fail(Errc::kInvalidArgument, "--into must be another topic");
+  if (options.topic == options.into) return fail(Errc::kInvalidArgument, "--into must be a different topic");
   if (const auto fault = control::target_name_fault(options.into))
     return fail(Errc::kInvalidArgument, "--into: " + *fault);
   TRIBUTARY_TRY(check_placement_options(options));
@@ -397,13 +396,13 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   }
   comment_on_parts(session, options, plan);
   if (const auto warning = has_letters ? compacted_letters_warning(session, options.topic) : std::nullopt)
-    session.report.note(*warning);
+    session.report.warn(*warning);
   if (has_letters && (options.counts_matches || !options.dry_run)) report_bare_letters(session, given, plan);
   if (plan.link && !options.wait) {
-    session.report.note(fmt::format(
-        "the brokers copy the records; 'link describe {0}' shows the progress. When all partitions are done, "
-        "remove the link with 'link delete {0}'",
-        *plan.link));
+    session.report.note(
+        fmt::format("the brokers are copying the records; 'link describe {0}' shows the progress. When all "
+                    "partitions are done, remove the link with 'link delete {0}'",
+                    *plan.link));
   }
   return plan;
 }

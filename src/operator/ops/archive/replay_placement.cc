@@ -16,7 +16,7 @@ Result<std::optional<TopicInfo>> find_target(Session& session, const ReplayOptio
   auto found = find_topic(session, into);
   if (found) return std::move(*found);
   if (found.error().code != Errc::kNotFound) return tl::unexpected(found.error());
-  session.report.note(fmt::format("there is no topic {} yet; the replay creates it", into));
+  session.report.warn(fmt::format("there is no topic {} yet; the replay creates it", into));
   return std::nullopt;
 }
 
@@ -32,8 +32,8 @@ KeyHash hash_for(Session& session, const ReplayOptions& options, const TopicInfo
 }
 
 std::string describe_source_rule(size_t sources, int32_t partitions) {
-  if (std::cmp_less_equal(sources, partitions)) return "the partition with the number that it came from";
-  return fmt::format("the partition that it came from, modulo {}", partitions);
+  if (std::cmp_less_equal(sources, partitions)) return "the same partition number as in the source topic";
+  return fmt::format("its source partition number modulo {}", partitions);
 }
 
 void say_placement(Report& report, const ReplayOptions& options, const link::Placement& placement,
@@ -41,15 +41,15 @@ void say_placement(Report& report, const ReplayOptions& options, const link::Pla
   const std::string by_source = describe_source_rule(sources, placement.partitions);
   const bool by_key = placement.otherwise != PartitionBy::kSource;
   const std::string rule =
-      by_key ? fmt::format("{}, or without a key to {}", describe_key_rule(hash), by_source) : by_source;
-  report.note(placement.by_headers
-                  ? fmt::format("a dead letter of {} goes to the partition that its headers name; any other "
-                                "record goes to {}",
-                                options.into, rule)
-                  : "each record goes to " + rule);
+      by_key ? fmt::format("{}, or, if it has no key, to {}", describe_key_rule(hash), by_source) : by_source;
+  report.note(placement.by_headers ? fmt::format("a dead-letter record from {} goes to the partition given "
+                                                 "in its headers; any other record goes to {}",
+                                                 options.into, rule)
+                                   : "each record goes to " + rule);
   if (!by_key && std::cmp_not_equal(sources, placement.partitions))
-    report.note(fmt::format("{} has {} partitions and {} has {}, so that may not be the partition of its key",
-                            options.topic, sources, options.into, placement.partitions));
+    report.warn(fmt::format(
+        "{} has {} partitions and {} has {}, so a record may not go to the partition that its key hashes to",
+        options.topic, sources, options.into, placement.partitions));
   if (placement.spreads())
     report.note(fmt::format(
         "the source is read {} times, once for each partition of {}; each record is copied only once",
@@ -66,7 +66,7 @@ Status check_placement_options(const ReplayOptions& options) {
     return fail(Errc::kInvalidArgument, "--partitioner must be murmur2 or crc32");
   if (!hash.empty() && by == "source")
     return fail(Errc::kInvalidArgument,
-                "--partitioner has no effect with --partition-by source; leave one out");
+                "--partitioner has no effect with --partition-by source; omit one of them");
   return {};
 }
 
@@ -96,7 +96,7 @@ Result<link::Placement> choose_placement(Session& session, const ReplayOptions& 
   say_placement(session.report, options, placement, sources, hash);
   if (!by_key && target && sources == targets) {
     if (const auto warning = compare_key_hashes(session.cluster(), source, *target))
-      session.report.note(*warning + "; --partition-by key hashes the keys anew");
+      session.report.warn(*warning + "; --partition-by key rehashes the keys");
   }
   return placement;
 }

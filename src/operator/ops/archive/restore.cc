@@ -37,7 +37,7 @@ Status note_later_records(Session& session, const ArchiveSource& source, const A
     later += std::max<int64_t>(end.offset - std::max(archived_end, starts[id].offset), 0);
   }
   if (later > 0)
-    session.report.note(
+    session.report.warn(
         fmt::format("{}: {} later offsets are not in the archive, and are not restored; see 'archive status'",
                     archived.name, later));
   return {};
@@ -52,9 +52,9 @@ void note_expiry(Session& session, const RestoreOrder& order) {
   if (kept_ms < 0 || order.archived.newest_record <= 0 ||
       session.now() - order.archived.newest_record <= kept_ms)
     return;
-  session.report.note(
-      fmt::format("{}: its newest records are older than its retention.ms, so they are deleted at once; -c "
-                  "retention.ms=-1 keeps them",
+  session.report.warn(
+      fmt::format("{}: its newest records are older than its retention.ms, so they are deleted immediately; "
+                  "-c retention.ms=-1 keeps them",
                   order.into));
 }
 
@@ -81,12 +81,11 @@ void report_rollback(Report& report, const ArchivedTopic& topic) {
   for (const auto& [partition, offset] : topic.diverged)
     report.failure(
         fmt::format("{} partition {}", topic.name, partition),
-        fmt::format(
-            "the lost cluster had been rolled back to a snapshot, and had archived nothing since. From "
-            "offset {} on, it gets the records from before the rollback. Those written after it are "
-            "lost, unless another cluster has them; see \"A cluster that was rolled back\" in "
-            "docs/guides/archive.md",
-            offset));
+        fmt::format("the lost cluster had been rolled back to a snapshot, and had archived nothing since. "
+                    "From offset {} onward, the partition gets the records from before the rollback. Records "
+                    "written after the rollback are lost, unless another cluster has them; see \"A cluster "
+                    "that was rolled back\" in docs/guides/archive.md",
+                    offset));
 }
 
 // Asks everything before anything is changed. A span without records must not look like a restored topic.
@@ -113,21 +112,22 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
     if (!archived.is_known_to_be_empty() || options.is_recovery) {
       orders.push_back(std::move(*order));
     } else if (!source.has_span() && (options.all || archived.gaps.empty())) {
-      session.report.note(
+      session.report.warn(
           fmt::format("{}: the archive has no records of this topic, so it stays empty", topic));
       orders.push_back(std::move(*order));
     } else if (options.all) {
-      session.report.note(fmt::format("{}: not restored, because it has no records in this span", topic));
+      session.report.warn(
+          fmt::format("{}: not restored, because it has no records in this time range", topic));
     } else {
       const std::string newest = to_rfc3339(archived.newest_record);
-      session.report.failure(topic,
-                             fmt::format("not restored, because the archive has no records of it{}{}",
-                                         source.has_span() ? " in this span" : "",
-                                         archived.newest_record > 0 ? "; it has some until " + newest : ""));
+      session.report.failure(
+          topic, fmt::format("not restored, because the archive has no records of this topic{}{}",
+                             source.has_span() ? " in this time range" : "",
+                             archived.newest_record > 0 ? "; it has records up to " + newest : ""));
     }
   }
   if (orders.empty() && source.has_span() && !session.report.failed())
-    return fail(Errc::kNotFound, "nothing is restored, because no topic has records in this span");
+    return fail(Errc::kNotFound, "nothing is restored, because no topic has records in this time range");
   return orders;
 }
 
@@ -135,23 +135,21 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
 void note_deletion(Session& session, const RestoreOptions& options, const RestoreOrder& order) {
   const ArchivedTopic& topic = order.archived;
   if (!options.all || (topic.deleted == 0 && !topic.is_replaced)) return;
-  session.report.note(
-      fmt::format("{0}: this topic had been deleted{1}, and {2} back with the others; if you do not want it, "
-                  "run 'tributary "
-                  "topic delete {0}'",
+  session.report.warn(
+      fmt::format("{0}: this topic had been deleted{1}, and {2} restored with the others; if you do not want "
+                  "it, run 'tributary topic delete {0}'",
                   topic.name, topic.deleted > 0 ? " by " + to_rfc3339(topic.deleted) : "",
-                  options.dry_run ? "would come" : "comes"));
+                  options.dry_run ? "would be" : "is"));
 }
 
 // The offsets must wait for the records, because no group gets one beyond the end of a partition.
 void note_groups(Session& session, const std::vector<std::string>& archived, const std::string& cluster) {
   if (std::ranges::find(archived, "__consumer_offsets") == archived.end())
-    return session.report.note("the archive has no offsets of consumer groups; 'group seek' sets them");
-  session.report.note(
-      fmt::format("only --wait also restores the offsets of consumer groups. Or, when all records are "
-                  "restored, and before "
-                  "consumers start, run 'tributary group restore --cluster {}'",
-                  cluster));
+    return session.report.note("the archive has no consumer group offsets; set them with 'group seek'");
+  session.report.note(fmt::format(
+      "consumer group offsets are restored only with --wait. To restore them separately, wait until all "
+      "records are restored and, before consumers start, run 'tributary group restore --cluster {}'",
+      cluster));
 }
 
 std::string time_or_empty(TimestampMs time) { return time > 0 ? to_rfc3339(time) : ""; }
@@ -205,7 +203,7 @@ Result<std::vector<RestoredRecords>> count_restores(Session& session, RestoreOrd
       for (const auto& gap : gaps) missing += gap.until - gap.from;
   }
   std::string summary = fmt::format("restored {}{} records", all.is_exact ? "" : "up to ", all.count);
-  if (missing > 0) summary += fmt::format("; {} offsets are missing in the archive", missing);
+  if (missing > 0) summary += fmt::format("; {} offsets are missing from the archive", missing);
   if (all.transactions_in_doubt > 0)
     summary += fmt::format("; transactions in doubt: {}", all.transactions_in_doubt);
   session.report.close_with(summary);
@@ -226,15 +224,16 @@ Result<std::vector<RestoredRecords>> await_restores(Session& session, const Rest
   int64_t offsets = 0;
   for (const RestoreOrder& order : orders) offsets += order.archived.offsets;
   session.report.note(fmt::format("waiting for the brokers; offsets to restore: {}", offsets));
-  session.report.close_with(options.all ? "the brokers go on; repeat the command to finish the restore"
-                                        : "the brokers go on; 'link describe @archive' shows the progress");
+  session.report.close_with(
+      options.all ? "the brokers continue in the background; repeat the command to finish the restore"
+                  : "the brokers continue in the background; 'link describe @archive' shows the progress");
   TRIBUTARY_TRY(await_records(session, orders));
   session.report.close_with("");
   TRIBUTARY_ASSIGN(auto counts, count_restores(session, orders));
   const std::string summary = session.report.summary();
-  session.report.close_with(summary + (options.all
-                                           ? "; repeat the command to finish the restore"
-                                           : "; 'tributary group restore' gives the groups their offsets"));
+  session.report.close_with(
+      summary + (options.all ? "; repeat the command to finish the restore"
+                             : "; 'tributary group restore' restores the consumer group offsets"));
   TRIBUTARY_TRY(restore_groups(session, source, orders));
   session.report.close_with(summary);
   return counts;
@@ -244,17 +243,18 @@ void note_next_steps(Session& session, const RestoreOptions& options, const Rest
   const auto is_running = [](const RestoreOrder& order) { return order.stage != RestoreOrder::Stage::kDone; };
   if (options.is_recovery) return;  // it has a summary
   if (std::ranges::none_of(orders, is_running))
-    return session.report.note("an earlier command has restored this already");
+    return session.report.note("this was already restored by an earlier command");
   if (!options.wait)
     session.report.note(
         "clients can write when all records are restored; 'link describe @archive' shows the progress");
   const bool has_retention = std::ranges::any_of(
       options.configs, [](const std::string& config) { return config.starts_with("retention."); });
   if (!options.all && !has_retention)
-    session.report.note("the records do not expire; set retention.ms when you know how long to keep them");
+    session.report.warn("the records do not expire; set retention.ms when you know how long to keep them");
   if (options.all && !has_retention)
-    session.report.note(
-        "the topics have their retention again, which deletes older records that the archive has");
+    session.report.warn(
+        "the topics get their original retention settings, so restored records that exceed the retention are "
+        "deleted");
 }
 
 void note_written_topics(Session& session, const RestoreOptions& options, const RestoreOrders& orders) {
@@ -271,9 +271,10 @@ void note_written_topics(Session& session, const RestoreOptions& options, const 
   for (const auto& [id, end] : list_offsets(impatient, replaced, kLatest).value_or(OffsetList{}))
     if (end.offset > 0) written.insert(id.first);
   if (!written.empty())
-    session.report.note(fmt::format(
-        "what clients have written since the loss {} the restored records, with new offsets, in: {}",
-        options.dry_run ? "would follow" : "follows", fmt::join(written, ", ")));
+    session.report.warn(
+        fmt::format("the records that clients have written since the loss {} the restored records, with new "
+                    "offsets, in: {}",
+                    options.dry_run ? "would follow" : "follow", fmt::join(written, ", ")));
 }
 
 // Returns the orders that the brokers have accepted.
@@ -296,14 +297,14 @@ Result<RestoreOrders> begin_restores(Session& session, const RestoreOptions& opt
 // Links would take a topic that is not restored for a new one.
 Status end_hold_after(Session& session, const RestoreOptions& options, size_t refused) {
   if (refused > 0)
-    return fail(
-        Errc::kExists,
-        "the cluster stays held, because some topics are not restored. Remove the cause and repeat the "
-        "command, or do without them: 'tributary archive resume'");
+    return fail(Errc::kExists,
+                "the cluster is still awaiting recovery, because some topics were not restored. Fix the "
+                "cause and repeat the command, or continue without them: 'tributary archive resume'");
   TRIBUTARY_ASSIGN(const bool has_ended, end_hold(session, options.dry_run));
-  if (!has_ended) return fail(Errc::kBusy, "the cluster stays held; repeat the command");
-  session.report.note(options.dry_run ? "the hold would end"
-                                      : "the hold has ended, so links and uploads go on");
+  if (!has_ended) return fail(Errc::kBusy, "the cluster is still awaiting recovery; repeat the command");
+  session.report.note(options.dry_run
+                          ? "the cluster would no longer be awaiting recovery"
+                          : "the cluster is no longer awaiting recovery, so links and uploads resume");
   return {};
 }
 
@@ -384,13 +385,13 @@ Json to_json(const RestoredTopic& topic) {
 
 Result<std::vector<RestoredTopic>> restore(Session& session, const RestoreOptions& options) {
   if (options.topics.empty() != options.all)
-    return fail(Errc::kInvalidArgument, "name topics, or give --all");
+    return fail(Errc::kInvalidArgument, "specify topics, or use --all");
   if (!options.into.empty() && options.topics.size() != 1)
     return fail(Errc::kInvalidArgument, "--into needs exactly one topic");
   if (const auto fault = control::target_name_fault(options.into); fault && !options.into.empty())
     return fail(Errc::kInvalidArgument, "--into: " + *fault);
   if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
-    return fail(Errc::kInvalidArgument, "name each topic only once");
+    return fail(Errc::kInvalidArgument, "specify each topic only once");
   return restore_topics(session, options);
 }
 

@@ -60,10 +60,10 @@ Result<bool> becomes_mirror(Session& session, const RestoreOrder& order) {
   TRIBUTARY_ASSIGN(const auto links, read_links(session, &unreached));
   const auto link = std::ranges::find(links, before->link, &LinkStatus::name);
   if (link != links.end() && link->state != "deleted") return true;
-  session.report.note(fmt::format(
-      "{0} was a mirror of link {1}, which this cluster lacks, so it becomes writable; after 'link "
-      "create {1}', 'link failback {1}' makes it a mirror again",
-      order.into, before->link));
+  session.report.warn(
+      fmt::format("{0} was a mirror of link {1}, which does not exist in this cluster, so it becomes "
+                  "writable; after 'link create {1}', 'link failback {1}' makes it a mirror again",
+                  order.into, before->link));
   return false;
 }
 
@@ -100,11 +100,13 @@ Result<bool> can_continue(Session& session, const RestoreOptions& options, const
 
 std::nullopt_t refuse_existing(Session& session, const std::string& topic, const Json& record) {
   const bool is_restoring = !record.is_null() && text_in(record, "state") != "promoted";
-  session.report.failure(topic,
-                         fmt::format("the topic exists{}; give another name with --into, or delete it first",
-                                     is_restoring ? ", and is being restored with other options, which "
-                                                    "'link describe @archive' follows"
-                                                  : ""));
+  session.report.failure(
+      topic,
+      fmt::format(
+          "the topic exists{}; choose another name with --into, or delete it first",
+          is_restoring
+              ? ", and is being restored with different options ('link describe @archive' shows the progress)"
+              : ""));
   return std::nullopt;
 }
 
@@ -218,8 +220,8 @@ Status note_replaced_configs(Session& session, const RestoreOrder& order) {
     }
   }
   if (!replaced.empty())
-    session.report.note(
-        fmt::format("{0}: the archived configs replace {1}. To set a value again afterwards, use 'tributary "
+    session.report.warn(
+        fmt::format("{0}: the archived configs replace {1}. To set a value again afterward, use 'tributary "
                     "topic alter-config {0}'",
                     order.into, fmt::join(replaced, ", ")));
   return {};
@@ -234,7 +236,7 @@ Result<bool> can_be_created(Session& session, const RestoreOptions& options, Res
   TRIBUTARY_ASSIGN(Created checked, create(session, order, unused, true));
   if (checked.error == wire::ErrorCode::kInvalidReplicationFactor && order.replicas != otherwise) {
     order.replicas = otherwise;
-    session.report.note(
+    session.report.warn(
         fmt::format("{0} had {1} replicas, but the cluster has fewer brokers now. When it has enough, run "
                     "'tributary topic reassign {0} --replicas {1}'",
                     order.into, archived));
@@ -270,7 +272,7 @@ Result<ArchiveSource> find_source(Session& session, const RestoreOptions& option
   }
   ArchiveSource source{"", from.value_or(0), until.value_or(INT64_MAX)};
   if (source.until <= source.from) return fail(Errc::kInvalidArgument, "--to must be later than --from");
-  if (from || until) session.report.note("the span is " + describe_span(from, until, now));
+  if (from || until) session.report.note("the time range is " + describe_span(from, until, now));
   TRIBUTARY_ASSIGN(source.cluster, archiving_cluster(session, options.cluster));
   return source;
 }
@@ -350,7 +352,7 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
   if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
   if (order.replaces) {
     session.report.note(fmt::format(
-        "{}: the declared topic has never had a record, so the restored one takes its place", order.into));
+        "{}: the declared topic has never had a record, so the restored one replaces it", order.into));
     if (options.dry_run) return true;
   }
   if (options.dry_run)
@@ -384,17 +386,15 @@ void report_findings(Report& report, const ArchivedTopic& topic) {
     for (const auto& gap : gaps) report_gap(report, {topic.name, partition}, gap);
   if (topic.deleted > 0 || topic.is_replaced) {
     for (const int32_t partition : topic.open_ends)
-      report.failure(
-          fmt::format("{} partition {}", topic.name, partition),
-          "the archive may have a gap at its end: no leader has uploaded the last records when the "
-          "topic was deleted. A restore gets all that the archive has");
+      report.failure(fmt::format("{} partition {}", topic.name, partition),
+                     "the archive may have a gap at its end: no leader uploaded the last records when the "
+                     "topic was deleted. A restore gets everything that the archive has");
   }
   for (const auto& [partition, offset] : topic.compacted)
-    report.failure(
-        fmt::format("{} partition {}", topic.name, partition),
-        fmt::format("deleted keys may come back: compaction may have removed tombstones from offset "
-                    "{} on while the topic was not archived. Delete those keys again",
-                    offset));
+    report.failure(fmt::format("{} partition {}", topic.name, partition),
+                   fmt::format("deleted keys may reappear: compaction may have removed tombstones at or "
+                               "after offset {} while the topic was not archived. Delete those keys again",
+                               offset));
   for (const std::string& damage : topic.damage)
     report.failure(topic.name, damage + ". A restore waits there until you put the object back or delete it");
 }

@@ -37,7 +37,7 @@ std::string faults_of(const Health& health) {
     if (count > 0) faults.push_back(fmt::format("{}: {}", what, count));
   };
   add(health.count(PartitionState::kLeaderless), "partitions without a leader");
-  add(health.count(PartitionState::kUnderMinIsr), "partitions that refuse writes with acks=all");
+  add(health.count(PartitionState::kUnderMinIsr), "partitions that reject writes with acks=all");
   add(health.full(), "full log directories");
   add(health.offline(), "offline log directories");
   add(health.failed_coordinators.size(), "brokers that cannot serve their consumer groups or transactions");
@@ -122,7 +122,10 @@ Json to_json(const HealthCheck& health) {
                {"spare_racks", health.racks.spare ? Json(*health.racks.spare) : Json(nullptr)},
                {"log_dirs", Json::array()},
                {"voters", Json::array()},
-               {"problems", Json::array()}};
+               {"problems", Json::array()},
+               {"unresponsive_brokers", Json::array()}};
+  for (const auto& [broker, reason] : health.unresponsive_brokers)
+    json["unresponsive_brokers"].push_back({{"broker", broker}, {"reason", reason}});
   for (const VoterHealth& voter : health.voters)
     json["voters"].push_back({{"id", voter.id}, {"working", voter.is_working}});
   for (const Problem& problem : health.problems) {
@@ -181,7 +184,8 @@ Result<HealthCheck> cluster_health(Session& session, const ClusterHealthOptions&
                      .partitions = health->partitions,
                      .log_dirs = health->log_dirs,
                      .voters = std::move(voters),
-                     .problems = health->problems};
+                     .problems = health->problems,
+                     .unresponsive_brokers = health->silent_brokers};
 }
 
 }  // namespace tributary::ops

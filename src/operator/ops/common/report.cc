@@ -30,6 +30,10 @@ void Report::footnote(std::string text) {
   footnotes_.push_back(std::move(text));
 }
 
+void Report::warn(std::string_view text) { say({.text = std::string(text), .is_warning = true}); }
+
+void Report::warn_last(std::string text) { listener_ ? footnote(std::move(text)) : warn(text); }
+
 void Report::pass_footnotes() {
   in_footnotes_ = false;
   for (const std::string& text : std::exchange(footnotes_, {})) note(text);

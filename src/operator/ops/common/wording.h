@@ -29,12 +29,17 @@ inline std::string in_words(std::vector<std::string> items) {
 }
 
 // Makes footnotes of the first lines, and counts the others.
-inline void add_footnotes(Report& report, const std::vector<std::string>& lines) {
+inline void add_footnotes(Report& report, const std::vector<std::string>& lines, bool are_warnings = false) {
+  const auto add = are_warnings ? &Report::warn_last : &Report::footnote;
   constexpr size_t kMostLines = 20;
   for (const std::string& line : std::span(lines).first(std::min(lines.size(), kMostLines)))
-    report.footnote(line);
+    (report.*add)(line);
   if (lines.size() > kMostLines)
-    report.footnote(fmt::format("and {} more like these", lines.size() - kMostLines));
+    (report.*add)(fmt::format("and {} more like these", lines.size() - kMostLines));
+}
+
+inline void add_warnings(Report& report, const std::vector<std::string>& lines) {
+  add_footnotes(report, lines, true);
 }
 
 }  // namespace tributary::ops

@@ -65,14 +65,15 @@ std::string restart_text(Cluster& cluster, const CommittedOffsets& offsets, Offs
   int64_t read = 0, unread = 0;
   for (const auto& [id, committed] : offsets) {
     if (!spans || !spans->contains(id) || spans->at(id).error != wire::ErrorCode::kNone)
-      return "how many records its consumers would then skip or read again is unknown";
+      return "cannot determine how many records its consumers would then skip or read again";
     const PartitionSpan& span = spans->at(id).span;
     const Offset next = resolve({OffsetBound::Kind::kExact, committed.offset}, span);
     read += next - span.start;
     unread += span.end - next;
   }
-  return fmt::format("its consumers would then skip {} with {}=latest, or read {} again with earliest",
-                     number_of(unread, "record"), reset_setting_of(kind), read);
+  return fmt::format(
+      "its consumers would then skip {} with {}=latest, or read {} again if it is set to earliest",
+      number_of(unread, "record"), reset_setting_of(kind), read);
 }
 
 // Returns what the coordinator would answer.
@@ -86,7 +87,7 @@ Result<wire::ErrorCode> preview_group_deletion(Session& session, const std::stri
                                       printable(name),
                                       kind == OffsetKind::kShareStart ? "start" : "committed", offsets.size(),
                                       offsets.size() == 1 ? "" : "s"));
-  if (!offsets.empty()) session.report.footnote(restart_text(session.cluster(), offsets, kind));
+  if (!offsets.empty()) session.report.warn_last(restart_text(session.cluster(), offsets, kind));
   return wire::ErrorCode::kNone;
 }
 
@@ -110,8 +111,9 @@ Result<std::vector<DeletedOffset>> preview_offset_deletion(Session& session, con
     for (const int32_t partition : partitions) deleted.push_back({{topic, partition}, code});
   }
   if (!session.report.failed())
-    session.report.footnote(fmt::format("if the group reads these partitions again, it begins as its {} says",
-                                        reset_setting_of(kind)));
+    session.report.warn_last(
+        fmt::format("if the group reads these partitions again, its {} setting determines where it starts",
+                    reset_setting_of(kind)));
   return deleted;
 }
 
@@ -178,7 +180,7 @@ Result<std::vector<DeletedOffset>> group_offset_delete(Session& session,
   const bool is_share = kind == OffsetKind::kShareStart;
   if (is_share && !std::ranges::all_of(choices, [](const auto& choice) { return choice.second.empty(); }))
     return fail(Errc::kInvalidArgument,
-                "a share group's offsets can be deleted only for whole topics; name no partitions");
+                "a share group's offsets can be deleted only for whole topics; do not specify partitions");
   TRIBUTARY_ASSIGN(const auto offsets, committed_offsets(session.cluster(), options.group, kind));
   const auto chosen = chosen_offsets(session, offsets, choices);
   std::vector<DeletedOffset> deleted;

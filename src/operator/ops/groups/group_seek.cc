@@ -106,7 +106,8 @@ Result<Metadata> partitions_to_move(Session& session, const std::vector<std::str
   } else if (topics.empty()) {
     for (const auto& [id, offset] : committed) chosen[id.first].push_back(id.second);
   }
-  if (chosen.empty()) return fail(Errc::kNotFound, "the group has no offsets; name the topics with --topics");
+  if (chosen.empty())
+    return fail(Errc::kNotFound, "the group has no offsets; specify the topics with --topics");
   std::vector<std::string> names;
   names.reserve(chosen.size());
   for (const auto& [name, partitions] : chosen) names.push_back(name);
@@ -161,7 +162,7 @@ std::string new_group_text(Session& session, const GroupSeekOptions& options, Of
   const auto similar = nearest(options.group, names);
   return printable(fmt::format(
       "{}group '{}' {}{}", kind == OffsetKind::kShareStart ? "share " : "", options.group,
-      options.dry_run ? "does not exist, and would be created" : "did not exist, and is created now",
+      options.dry_run ? "does not exist, and would be created" : "did not exist, and has been created",
       similar ? fmt::format("; did you mean '{}'?", *similar) : ""));
 }
 
@@ -189,15 +190,16 @@ void note_effects(Report& report, const GroupSeekOptions& options, const std::ve
       parts.push_back(fmt::format("skip {} that it has not read", number_of(effect.skipped, "record")));
     if (effect.again > 0) parts.push_back(fmt::format("read {} again", number_of(effect.again, "record")));
     if (effect.before_first > 0)
-      parts.push_back(fmt::format("skip the first {} of partitions that are new to it",
+      parts.push_back(fmt::format("skip the first {} in partitions where it has no offset yet",
                                   number_of(effect.before_first, "record")));
     if (effect.behind_first > 0)
       parts.push_back(fmt::format("read {} for the first time", number_of(effect.behind_first, "record")));
-    if (parts.empty()) parts.emplace_back("miss no record and get none twice");
+    if (parts.empty()) parts.emplace_back("neither skip nor reread any records");
     lines.push_back(fmt::format("topic {}: the group {} {}", topic, options.dry_run ? "would" : "will",
                                 fmt::join(parts, ", and ")));
   }
-  add_footnotes(report, lines);
+  const auto skips = [](const auto& one) { return one.second.skipped + one.second.before_first > 0; };
+  add_footnotes(report, lines, std::ranges::any_of(by_topic, skips));
 }
 
 Status commit(Cluster& cluster, const std::string& group, OffsetKind kind, std::vector<MovedOffset>& moves) {
@@ -234,11 +236,12 @@ Result<std::vector<MovedOffset>> group_seek(Session& session, const GroupSeekOpt
   }
   if (!group.exists && committed.empty() &&
       std::ranges::count(moves, wire::ErrorCode::kNone, &MovedOffset::error) > 0)
-    session.report.footnote(new_group_text(session, options, group.kind));
+    session.report.warn_last(new_group_text(session, options, group.kind));
   note_effects(session.report, options, moves, spans);
   if (group.exists && group.kind == OffsetKind::kShareStart && !moves.empty())
-    session.report.footnote(
-        "a share group gets all records from its new offsets on, also those that it had acknowledged");
+    session.report.warn_last(
+        "a share group receives all records from its new offsets onward, including records that it had "
+        "already acknowledged");
   return moves;
 }
 

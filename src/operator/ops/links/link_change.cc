@@ -181,10 +181,10 @@ Result<LinkChanges> remove_link(Session& session, const LinkStatus& link, bool d
     if (!dry_run && !session.report.failed()) TRIBUTARY_TRY(remove_accounts(session, link.name));
     return done;
   }
-  session.report.note(fmt::format(
-      "link {0} is also defined in a configuration file; it {1} deleted until 'link create {0}' or "
-      "a change of that definition",
-      link.name, dry_run ? "would stay" : "stays"));
+  session.report.warn(
+      fmt::format("link {0} is also defined in a configuration file; it {1} deleted until you run 'link "
+                  "create {0}' or change that definition",
+                  link.name, dry_run ? "would stay" : "stays"));
   Json deletion{{"deleted", true}, {"definitions", in_files}};
   if (json_text(deletion).size() > kLongestValue) deletion.erase("definitions");  // without them it hides any
   return store(session, link.name, deletion, dry_run);
@@ -213,9 +213,9 @@ Result<std::vector<ConfigChange>> changes_to_pause(Session& session, const LinkS
   if (in_files.empty()) return changes_to(link.name, with_paused(link.definition, paused));
   TRIBUTARY_ASSIGN(const bool follows, follows_files(session, link.name, in_files));
   if (!follows) {
-    session.report.footnote(
-        fmt::format("link {0} was changed at run time, so the definition in the brokers' files is not used; "
-                    "'link delete {0}' and 'link create {0}' return to that",
+    session.report.warn_last(
+        fmt::format("link {0} was changed at run time, so the definition in the brokers' configuration files "
+                    "is not used; to return to that definition, run 'link delete {0}' and 'link create {0}'",
                     link.name));
     return changes_to(link.name, with_paused(link.definition, paused));
   }
@@ -266,7 +266,7 @@ Result<LinkChanges> link_create(Session& session, const LinkDefineOptions& optio
   TRIBUTARY_ASSIGN(const auto links, read_links(session));
   if (is_defined(links, options.name))
     return fail(Errc::kExists,
-                fmt::format("link {} exists already; change it with 'link alter'", options.name));
+                fmt::format("link {} already exists; change it with 'link alter'", options.name));
   if (names_only(options)) {  // restores what a configuration file defines
     TRIBUTARY_ASSIGN(const Json in_files, definitions_in_files(session, options.name));
     if (!in_files.empty()) return store_link(session, options.name, nullptr, options.dry_run);
@@ -297,9 +297,9 @@ Result<LinkChanges> link_put(Session& session, const LinkDefineOptions& options)
 Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& options, bool paused) {
   TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, options.name));
   if (!link.definition.is_object() && !link.definition.is_null())
-    return fail(
-        Errc::kCorruption,
-        fmt::format("the definition of link {} is no JSON object; replace it with 'link alter'", link.name));
+    return fail(Errc::kCorruption,
+                fmt::format("the definition of link {} is not a JSON object; replace it with 'link alter'",
+                            link.name));
   if (link.state == "deleted")
     return fail(Errc::kNotFound,
                 fmt::format("link {} is deleted; 'link create' defines it again", link.name));
@@ -309,14 +309,14 @@ Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& opt
   if (options.dry_run && !session.report.failed())
     session.report.footnote(
         fmt::format("link {} would {}", link.name,
-                    paused ? "copy nothing until it is resumed" : "go on where it has stopped"));
+                    paused ? "copy nothing until it is resumed" : "continue where it stopped"));
   return changes;
 }
 
 Result<LinkChanges> link_delete(Session& session, const LinkNameOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
   if (link.state == "deleted")
-    return fail(Errc::kNotFound, fmt::format("link {} is deleted already: {}", options.name, link.reason));
+    return fail(Errc::kNotFound, fmt::format("link {} is already deleted: {}", options.name, link.reason));
   TRIBUTARY_ASSIGN(LinkChanges changes, remove_link(session, link, options.dry_run));
   if (options.dry_run && !session.report.failed())
     session.report.footnote(

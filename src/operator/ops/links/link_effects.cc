@@ -75,8 +75,9 @@ void note_shortened_mirrors(Session& session, const link::LinkDefinition& wanted
   side.open(session.cluster().options());
   const auto shortened = find_shortened_mirrors(side, wanted);
   if (!shortened)
-    return session.report.footnote("which records of its mirrors retention_ms deletes is unknown: " +
-                                   shortened.error().message);
+    return session.report.warn_last(
+        "cannot determine which records retention_ms deletes from the link's mirrors: " +
+        shortened.error().message);
   for (const auto& [retention_ms, topics] : *shortened) {
     std::vector<ConfigResource> resources;
     for (const std::string& topic : topics) resources.push_back({ConfigResource::Type::kTopic, topic});
@@ -94,17 +95,17 @@ void note_uncopied_groups(Session& session, const LinkStatus& link, const std::v
   const auto groups =
       groups_reading(side, topics, *NamePatterns::compile(definition->groups, definition->exclude_groups));
   if (!groups) {
-    session.report.footnote(fmt::format("which consumer groups link {} leaves behind is unknown: {}",
-                                        link.name, groups.error().message));
+    session.report.warn_last(fmt::format("cannot determine which consumer groups link {} does not copy: {}",
+                                         link.name, groups.error().message));
   } else if (!groups->empty()) {
-    session.report.footnote(fmt::format(
-        "link {} does not copy the offsets of the consumer group{} {}, so what was read at the source is "
-        "read again here; add {} to the link's groups before the promotion",
+    session.report.warn_last(fmt::format(
+        "link {} does not copy the offsets of the consumer group{} {}, so records that were consumed at the "
+        "source are consumed again in this cluster; add {} to the link's groups before the promotion",
         link.name, groups->size() == 1 ? "" : "s", in_words(*groups), groups->size() == 1 ? "it" : "them"));
   } else if (definition->groups.empty()) {
-    session.report.footnote(
-        fmt::format("link {} copies no offsets of consumer groups; a group that moves here begins as "
-                    "auto.offset.reset says",
+    session.report.warn_last(
+        fmt::format("link {} copies no consumer group offsets; a group that moves to this cluster starts "
+                    "according to its auto.offset.reset",
                     link.name));
   }
 }

@@ -30,15 +30,15 @@ Result<bool> rejoin(Session& session, const LinkTopicsOptions& options, const st
   record.ends = forks;
   const std::string next = to_json(record);
   if (link::parse_mirror_topic(next) != record)
-    return fail(Errc::kUnsupported, fmt::format("{0} has too many partitions to go on; end its mirror with "
-                                                "'tributary link failover {1} --topic {0}'",
+    return fail(Errc::kUnsupported, fmt::format("{0} has too many partitions to continue mirroring; stop "
+                                                "mirroring it with 'tributary link failover {1} --topic {0}'",
                                                 topic, options.name));
   for (size_t i = 0; i < forks.size(); ++i) {
     if (forks[i] != link::kAllOffsets)
-      session.report.note(fmt::format(
-          "{} partition {} {} the records that its source has lost from offset {} on. The source's new "
-          "records follow them, at higher offsets than they have there",
-          topic, i, options.dry_run ? "would keep" : "keeps", forks[i]));
+      session.report.warn(
+          fmt::format("{} partition {} {} the records that its source has lost from offset {} onward. The "
+                      "source's new records follow them, at higher offsets than in the source",
+                      topic, i, options.dry_run ? "would keep" : "keeps", forks[i]));
   }
   return change_records(session, options.name, {{ConfigOperation::kSet, mirror_key(topic), next}},
                         options.dry_run);
@@ -73,15 +73,17 @@ Result<std::vector<MirrorChange>> rejoin_mirrors(Session& session, const LinkTop
       if (is_changed) changes.push_back({topic, "rejoining"});
     }
     if (topics.empty() || !Cluster::pause(end)) break;
-    notes.say(fmt::format("the brokers compare {} with its source", *topics.begin()));
+    notes.say(fmt::format("the brokers are comparing {} with its source", *topics.begin()));
   }
   for (const std::string& topic : topics) {
     if (options.dry_run) {
       session.report.note(
-          fmt::format("{} would be compared with its source, and go on behind their fork", topic));
+          fmt::format("{} would be compared with its source, and mirroring would continue after the point "
+                      "where they diverge",
+                      topic));
     } else {
       session.report.failure(topic,
-                             "the brokers have not found yet where it differs from its source; see "
+                             "the brokers have not yet found where the topic diverges from its source; see "
                              "'tributary link describe', and repeat the command");
     }
   }

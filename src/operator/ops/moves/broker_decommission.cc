@@ -41,21 +41,21 @@ Status take_vote(Session& session, const Survey& survey, int32_t node) {
   const RegisteredBroker* broker = survey.find_broker(node);
   const bool is_broker = survey.report_of(node).is_broker.value_or(broker != nullptr && broker->alive);
   if (voter->is_fixed || (voter->state == Voter::State::kWorking && !is_broker)) {
-    session.report.note(fmt::format("node {} keeps its vote: {}", node,
+    session.report.warn(fmt::format("node {} remains a voter: {}", node,
                                     voter->is_fixed
                                         ? "the cluster has a fixed set of voters (kraft.version 0)"
-                                        : "it runs as a controller"));
+                                        : "it is running as a controller"));
     return {};
   }
   if (!has_majority_without(survey, node, survey.voters.size() - 1)) {
     return fail(Errc::kUnsupported,
-                fmt::format("broker {} keeps its vote, because too few other voters work. Start them, or add "
-                            "one, and run this again; see: tributary cluster health",
+                fmt::format("broker {} remains a voter, because too few other voters are available. Start "
+                            "them, or add one, and run this again; see: tributary cluster health",
                             node));
   }
   TRIBUTARY_ASSIGN(const VoterChange removal, quorum_remove(session, {.node = node, .directory_id = ""}));
   if (removal.error == wire::ErrorCode::kNone) return {};
-  return fail(Errc::kBusy, fmt::format("broker {} still has its vote; run this again", node));
+  return fail(Errc::kBusy, fmt::format("broker {} is still a voter; run this again", node));
 }
 
 Status remove_empty_broker(Session& session, int32_t id) {
@@ -71,7 +71,7 @@ Status remove_empty_broker(Session& session, int32_t id) {
   const RegisteredBroker* broker = survey.find_broker(id);
   if (broker == nullptr) return {};
   if (!broker->alive) return unregister(session, id);
-  session.report.note(fmt::format("broker {} has no replicas; stop it, and run this again to remove it", id));
+  session.report.warn(fmt::format("broker {} has no replicas; stop it, and run this again to remove it", id));
   return {};
 }
 
@@ -112,8 +112,8 @@ Status drain_running_broker(Cluster& cluster, const RegisteredBroker& broker) {
 // Apache Kafka's brokers refuse this. The replicas have to move all the same.
 void drain_absent_broker(Session& session, const RegisteredBroker& broker) {
   if (broker.address.host.empty() || set_cordon(session.cluster(), broker, ConfigOperation::kSet)) return;
-  session.report.note(fmt::format(
-      "broker {0} cannot be drained while it is down. If it comes back, run: tributary broker drain {0}",
+  session.report.warn(fmt::format(
+      "broker {0} cannot be drained while it is down. If it restarts, run: tributary broker drain {0}",
       broker.id));
 }
 
@@ -130,7 +130,7 @@ Result<MoveChanges> move_replicas_away(Session& session, const RegisteredBroker&
   const std::optional<Error> error = moved ? session.report.early_end() : moved.error();
   const bool is_refused = error && error->code == Errc::kUnsupported;
   if (is_refused && drains && !set_cordon(cluster, broker, ConfigOperation::kDelete))
-    session.report.note(
+    session.report.warn(
         fmt::format("broker {0} stays drained; run: tributary broker undrain {0}", broker.id));
   return moved;
 }
@@ -149,7 +149,8 @@ Result<MoveChanges> broker_decommission(Session& session, const BrokerMoveOption
   if (!moves.empty()) {
     TRIBUTARY_ASSIGN(MoveChanges changes, move_replicas_away(session, *broker, options));
     if (!options.dry_run && !options.wait && !session.report.failed())
-      session.report.note(fmt::format("when the moves have ended, run this again to remove broker {}", id));
+      session.report.warn(
+          fmt::format("when the moves have finished, run this again to remove broker {}", id));
     return changes;
   }
   if (options.dry_run) {

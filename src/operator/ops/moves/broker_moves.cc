@@ -25,7 +25,7 @@ Status warn_of_too_few_brokers(Session& session, const Metadata& metadata, int32
   size_t factor = parse_number<size_t>(setting).value_or(1);
   for (const TopicInfo& topic : metadata.topics) factor = std::max(factor, topic.replication_factor());
   if (left >= factor) return {};
-  session.report.note(fmt::format(
+  session.report.warn(fmt::format(
       "warning: a drained broker gets no new replicas, so topics and partitions with more than {} replica(s) "
       "cannot be created until you run: tributary broker undrain {}",
       left, broker));
@@ -61,14 +61,14 @@ Status finish_leader_moves(Session& session, const Metadata& metadata, const Bro
     TRIBUTARY_TRY(elect_preferred_leaders(session, leaders.moves));
     if (session.report.failed()) {
       const std::string_view verb = drains ? "drain" : "undrain";
-      session.report.note(
+      session.report.warn(
           fmt::format("broker {0} is {1}ed, but some leaders did not move; {1} it again to move them",
                       options.broker, verb));
     }
   }
   if (!drains) return {};
   if (leaders.alone > 0) {
-    session.report.note(fmt::format("partitions that broker {} {}, because they have no other replica: {}",
+    session.report.warn(fmt::format("partitions that broker {} {}, because they have no other replica: {}",
                                     options.broker, options.dry_run ? "would still lead" : "still leads",
                                     leaders.alone));
   }

@@ -149,7 +149,7 @@ void warn_of_fewer_racks(Report& report, const ClusterView& view, const std::vec
   };
   const auto first = std::ranges::find_if(moves, loses_a_rack);
   if (first == moves.end()) return;
-  report.note(
+  report.warn(
       fmt::format("warning: {} partition(s), such as {}-{}, get two replicas in one rack, so the loss of "
                   "that rack can stop their writes",
                   std::ranges::count_if(moves, loses_a_rack), first->topic, first->partition));
@@ -163,7 +163,8 @@ void note_effects(Session& session, const Metadata& targets, const std::vector<R
   const auto view =
       dry_run ? read_view(session.cluster(), targets) : read_brokers(session.cluster(), targets);
   if (!view)
-    return session.report.note("cannot tell the racks and loads of the brokers: " + view.error().message);
+    return session.report.warn("cannot determine the racks and loads of the brokers: " +
+                               view.error().message);
   warn_of_fewer_racks(session.report, *view, moves);
   if (!dry_run) return;
   for (const std::string& line : describe_loads(*view, moves)) session.report.note(line);
@@ -215,8 +216,8 @@ Result<MoveChanges> reassign(Session& session, const Metadata& targets, const Mo
   }
   session.report.begin_footnotes();
   if (!under_way->empty()) {
-    session.report.note(
-        fmt::format("{} move(s) are under way already; see: tributary topic moves", under_way->size()));
+    session.report.warn(
+        fmt::format("{} move(s) are already in progress; see: tributary topic moves", under_way->size()));
   } else if (report.empty() && !session.report.failed()) {
     session.report.note("nothing to move");
   }
@@ -230,7 +231,7 @@ Result<MoveChanges> reassign(Session& session, const Metadata& targets, const Mo
 Result<MoveChanges> cancel_moves(Session& session, const std::vector<ReplicaMove>& moves, bool dry_run) {
   MoveReport report;
   TRIBUTARY_TRY(change_moves(session, moves, {.cancels = true}, dry_run, report));
-  if (moves.empty()) session.report.footnote("no move is under way");
+  if (moves.empty()) session.report.footnote("no move is in progress");
   return MoveChanges{report.conclude(session.report).outcomes};
 }
 

@@ -16,7 +16,7 @@ Result<std::vector<ReplicaMove>> moves_to(const Metadata& topics, const std::str
   for (const std::string& word : split(list, ','))
     brokers.push_back(parse_number<int32_t>(word).value_or(-1));
   if (brokers.empty() || std::ranges::min(brokers) < 0)
-    return fail(Errc::kInvalidArgument, "to: expected the ids of brokers, such as 1,2,3");
+    return fail(Errc::kInvalidArgument, "to: expected broker IDs, such as 1,2,3");
   std::vector<ReplicaMove> moves;
   for (const TopicInfo& topic : topics.topics) {
     for (const PartitionInfo& partition : topic.partitions)
@@ -27,17 +27,17 @@ Result<std::vector<ReplicaMove>> moves_to(const Metadata& topics, const std::str
 
 void note_limits_of(Session& session, const ClusterView& view, const BalancePlan& plan) {
   if (!view.why_no_sizes.empty())
-    session.report.note("the plan goes only by the number of replicas, because " + view.why_no_sizes);
+    session.report.note("the plan considers only the number of replicas, because " + view.why_no_sizes);
   for (const placement::Broker& broker : view.brokers) {
     if (std::ranges::count(plan.short_of_room, broker.id) > 0)
-      session.report.note(
+      session.report.warn(
           fmt::format("warning: broker {} gets less than its share, because its disks would be too full; "
                       "they are {}% full now",
                       broker.id, broker.space.percent_used()));
     if (!broker.is_running)
-      session.report.note(
-          fmt::format("broker {0} does not run, and keeps its replicas. If it is lost, run: tributary broker "
-                      "decommission {0}",
+      session.report.warn(
+          fmt::format("broker {0} is not running, and keeps its replicas. If it is lost, run: tributary "
+                      "broker decommission {0}",
                       broker.id));
   }
 }
@@ -46,11 +46,11 @@ void note_limits_of(Session& session, const ClusterView& view, const BalancePlan
 
 Result<MoveChanges> topic_reassign(Session& session, const TopicReassignOptions& options) {
   if (options.all != options.topics.names.empty())
-    return fail(Errc::kInvalidArgument, "give either topics or --all");
+    return fail(Errc::kInvalidArgument, "specify either topics or --all");
   if (options.replicas < 0) return fail(Errc::kInvalidArgument, "replicas: expected at least 1");
   const bool by_hand = !options.to.empty();
   if (by_hand && (options.all || options.replicas > 0))
-    return fail(Errc::kInvalidArgument, "--to works with neither --all nor --replicas");
+    return fail(Errc::kInvalidArgument, "--to cannot be combined with --all or --replicas");
   TRIBUTARY_ASSIGN(const Metadata all, read_targets(session.cluster()));
   TRIBUTARY_ASSIGN(const Metadata chosen, choose_topics(session, all, options.topics, options.partitions));
   const auto factor = static_cast<size_t>(options.replicas);

@@ -225,7 +225,8 @@ bool touches_retention(const std::vector<ConfigChange>& changes, Type type) {
 void note_losses_of(Session& session, const Result<Metadata>& found, const std::vector<ConfigChange>& changes,
                     int8_t source, std::optional<int32_t> broker) {
   if (!found)
-    return session.report.footnote("which records would be deleted is unknown: " + found.error().message);
+    return session.report.warn_last("cannot determine which records would be deleted: " +
+                                    found.error().message);
   Metadata topics = *found;
   for (TopicInfo& topic : topics.topics)
     std::erase_if(topic.partitions,
@@ -261,7 +262,7 @@ void note_losses_of(Session& session, const Result<Metadata>& found, const std::
   }
   note_retention_losses(session, std::move(topics), retentions);
   if (!unknown.empty())
-    session.report.footnote(fmt::format(
+    session.report.warn_last(fmt::format(
         "the settings of {} cannot be read, so it is unknown how many records would be deleted there",
         in_words({unknown.begin(), unknown.end()})));
 }
@@ -283,9 +284,9 @@ void note_untiered_records(Session& session, const std::string& topic) {
     if (is_known) records += std::max<Offset>(0, on_disk.offset - first->second.offset);
   }
   if (!is_known || records > 0)
-    session.report.footnote(
+    session.report.warn_last(
         fmt::format("topic {} would lose the records that only the archive has: {}", topic,
-                    is_known ? "up to " + number_of(records, "record") : "how many is unknown"));
+                    is_known ? "up to " + number_of(records, "record") : "their number is unknown"));
 }
 
 }  // namespace
@@ -321,9 +322,10 @@ void note_lost_records(Session& session, const std::vector<ConfigResource>& reso
     if (ends_tiering && resource.type == Type::kTopic) note_untiered_records(session, resource.name);
     if (std::ranges::any_of(
             changes, [](const ConfigChange& one) { return one.name.ends_with("min.compaction.lag.ms"); }))
-      session.report.footnote(fmt::format(
-          "{}: with a shorter lag, compaction deletes replaced records sooner; how many is unknown",
-          resource.to_string()));
+      session.report.warn_last(
+          fmt::format("{}: with a shorter compaction lag, compaction deletes superseded records sooner; "
+                      "their number is unknown",
+                      resource.to_string()));
     if (!touches_retention(changes, resource.type)) continue;
     if (resource.type == Type::kTopic) {
       topics.push_back(resource.name);

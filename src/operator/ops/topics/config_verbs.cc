@@ -53,7 +53,9 @@ Error explain_absent_broker(Cluster& cluster, const std::vector<ConfigResource>&
     if (const auto broker = find_broker(cluster, *metadata, *id); broker && !broker->alive)
       return {
           Errc::kUnsupported,
-          fmt::format("broker {} does not run, and only it can tell or check its settings; start it", *id)};
+          fmt::format(
+              "broker {} is not running, and only that broker can report or validate its settings; start it",
+              *id)};
   }
   return error;
 }
@@ -79,9 +81,10 @@ void warn_of_dead_letter_topic(Session& session, const std::vector<ConfigChange>
   for (const ConfigChange& one : changes) {
     if (one.name != control::kDeadLetterTopicSetting || one.value.empty()) continue;
     if (const std::string fault = find_dead_letter_fault(session, one.value); !fault.empty())
-      session.report.footnote(
-          "warning: the group cannot write dead letters yet, and stops when a record fails: " + fault);
-    if (const auto warning = compacted_letters_warning(session, one.value)) session.report.footnote(*warning);
+      session.report.warn_last(
+          "warning: the group cannot write dead-letter records yet, and stops when a record fails: " + fault);
+    if (const auto warning = compacted_letters_warning(session, one.value))
+      session.report.warn_last(*warning);
   }
 }
 
@@ -92,7 +95,7 @@ void warn_of_misspellings(Session& session, const std::vector<ConfigChange>& cha
   for (const ConfigChange& one : changes) {
     if (one.operation == ConfigOperation::kDelete || config::find_setting(one.name) != nullptr) continue;
     if (const auto meant = nearest(one.name, names))
-      session.report.footnote(fmt::format(
+      session.report.warn_last(fmt::format(
           "warning: brokers have no setting {}, so it has no effect; did you mean {}?", one.name, *meant));
   }
 }
@@ -100,7 +103,7 @@ void warn_of_misspellings(Session& session, const std::vector<ConfigChange>& cha
 Result<std::vector<ConfigOutcome>> change(Session& session, const ConfigChangeOptions& options,
                                           const std::vector<ConfigChange>& changes) {
   TRIBUTARY_ASSIGN(const auto resources, resources_of(options.target));
-  if (changes.empty()) return fail(Errc::kInvalidArgument, "nothing to change; name a setting");
+  if (changes.empty()) return fail(Errc::kInvalidArgument, "nothing to change; specify a setting");
   auto outcomes =
       alter_configs(session, resources, changes, options.dry_run ? Commitment::kDryRun : Commitment::kReally);
   if (!outcomes) return tl::unexpected(explain_absent_broker(session.cluster(), resources, outcomes.error()));

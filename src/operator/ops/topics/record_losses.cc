@@ -57,8 +57,8 @@ std::string unread_text(const std::string& group, const std::string& topic, cons
     return fmt::format(
         "group {} has {} unread in topic {}, and may lose some if old records are smaller than new ones",
         group, number_of(records.at_risk, "record"), topic);
-  return fmt::format("group {} has not read {} of these records in topic {}, and would never get them", group,
-                     records.doomed, topic);
+  return fmt::format("group {} has not read {} of these records in topic {}, and would never receive them",
+                     group, records.doomed, topic);
 }
 
 // ---- retention
@@ -131,16 +131,16 @@ std::string loss_text(const std::string& topic, const RetentionChange& change, c
   std::string text = fmt::format("topic {}: records {} would be deleted", topic, fmt::join(limits, " or "));
   if (loss.records > 0) {
     text += fmt::format(
-        "; that is {} {} of {} now, {}", is_smaller(change) ? "about" : "up to", loss.records,
+        "; this currently affects {} {} of {}, {}", is_smaller(change) ? "about" : "up to", loss.records,
         number_of(loss.held, "record"),
         loss.bytes ? "about " + config::with_unit(*loss.bytes, config::Unit::kBytes) : "of unknown size");
     if (is_smaller(change)) text += ", if records are of equal size";
   } else if (loss.uncounted == 0) {
-    text += "; it has none of these now";
+    text += "; the topic currently has no such records";
   }
   if (loss.uncounted > 0)
-    text += fmt::format("; how many {} is unknown for {}", loss.records > 0 ? "more" : "records",
-                        number_of(loss.uncounted, "partition"));
+    text += fmt::format("; for {1}, it is unknown how many {0} would be deleted",
+                        loss.records > 0 ? "more" : "records", number_of(loss.uncounted, "partition"));
   return text;
 }
 
@@ -200,10 +200,10 @@ void note_unread_records(Session& session, const DoomedRecords& doomed) {
     for (const auto& [topic, records] : unread.value_or(std::map<std::string, losses::Unread>()))
       lines.push_back(losses::unread_text(printable(group.name), topic, records));
   }
-  add_footnotes(session.report, lines);
+  add_warnings(session.report, lines);
   if (!is_complete)
-    session.report.footnote(
-        "not all groups could be asked, so it is unknown who else has not read these records");
+    session.report.warn_last(
+        "not all groups could be queried, so other groups may not have read these records either");
 }
 
 void note_retention_losses(Session& session, Metadata topics,
@@ -212,15 +212,16 @@ void note_retention_losses(Session& session, Metadata topics,
   std::vector<std::string> compacted;
   for (const auto& [topic, change] : changes) {
     if (change.after.compacts && !change.before.compacts)
-      compacted.push_back(fmt::format(
-          "topic {}: compaction would delete each record whose key comes again later; how many is unknown",
-          topic));
+      compacted.push_back(
+          fmt::format("topic {}: compaction would delete every record that has a later record with the same "
+                      "key; their number is unknown",
+                      topic));
   }
-  add_footnotes(session.report, compacted);
+  add_warnings(session.report, compacted);
   const auto note_mirrors = [&] {
     session.report.footnote(
-        "mirrors in other clusters would follow this change and delete the same records, unless they have a "
-        "retention of their own");
+        "mirrors in other clusters would follow this change and delete the same records, unless they have "
+        "their own retention settings");
   };
   std::erase_if(topics.topics, [&](const TopicInfo& topic) {
     const auto change = changes.find(topic.name);
@@ -242,11 +243,11 @@ void note_retention_losses(Session& session, Metadata topics,
   }
   std::vector<std::string> lines;
   if (worst_first.size() > 1)
-    lines.push_back(fmt::format("{} topics would keep less; about {} would be deleted now{}",
+    lines.push_back(fmt::format("{} topics would retain less data; about {} would be deleted now{}",
                                 worst_first.size(), number_of(records, "record"),
                                 uncounted > 0 ? ", and an unknown number more" : ""));
   for (const auto& [loss, text] : worst_first) lines.push_back(text);
-  add_footnotes(session.report, lines);
+  add_warnings(session.report, lines);
   note_unread_records(session, doomed);
   note_mirrors();
 }

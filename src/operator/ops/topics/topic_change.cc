@@ -37,14 +37,15 @@ Result<Metadata> topics_to_delete(Session& session, const TopicDeleteOptions& op
 Status check_topic_id(const TopicDeleteOptions& options, const Metadata& found) {
   if (options.topic_id.empty()) return {};
   if (options.topics.regex || options.topics.names.size() != 1)
-    return fail(Errc::kInvalidArgument, "a topic id belongs to one topic; give only its name");
+    return fail(Errc::kInvalidArgument,
+                "a topic ID identifies a single topic; specify exactly one topic name");
   const auto id = Uuid::parse(options.topic_id);
   if (!id || id->is_zero())
     return fail(Errc::kInvalidArgument,
-                fmt::format("'{}' is not a topic id; tributary topic describe shows it", options.topic_id));
+                fmt::format("'{}' is not a topic ID; tributary topic describe shows it", options.topic_id));
   if (found.topics.empty() || found.topics.front().id == *id) return {};
   return fail(Errc::kExists,
-              fmt::format("topic {} has the id {}, not {}: it may have been created anew, so it stays",
+              fmt::format("topic {} has ID {}, not {}: it may have been recreated, so it is not deleted",
                           found.topics.front().name, found.topics.front().id.to_string(), options.topic_id));
 }
 
@@ -79,7 +80,7 @@ std::string loss_of_topic(const TopicInfo& topic, std::optional<uint64_t> record
   std::string held = "all its records, which cannot be counted now";
   if (records)
     held = *records == 0 ? "no records" : "about " + number_of(static_cast<int64_t>(*records), "record");
-  if (topic.internal) held += "; the brokers keep the offsets of groups or the state of transactions there";
+  if (topic.internal) held += "; the brokers keep consumer group offsets or transaction state in this topic";
   return fmt::format("topic {} would be deleted, with {} partition{} and {}", topic.name, partitions,
                      partitions == 1 ? "" : "s", held);
 }
@@ -130,7 +131,7 @@ void note_mirrors(Session& session, const Metadata& topics, std::string_view con
   facts.add_mirrors(read_broker_defaults(side).value_or(control::ConfigMap()));
   for (const TopicInfo& topic : topics.topics) {
     if (const auto link = facts.mirrors.find(topic.name); link != facts.mirrors.end())
-      session.report.footnote(
+      session.report.warn_last(
           fmt::format("topic {} is a mirror, and link {} {}", topic.name, link->second, consequence));
   }
 }
@@ -179,7 +180,7 @@ Result<std::vector<ConfigOutcome>> topic_alter_config(Session& session, const To
   });
   if (followed != changes.end())
     note_mirrors(session, found,
-                 fmt::format("sets {} back if it differs from that of the source", followed->name));
+                 fmt::format("reverts {} if it differs from the source topic's value", followed->name));
   std::vector<ConfigResource> resources;
   resources.reserve(found.topics.size());
   for (const TopicInfo& topic : found.topics) resources.push_back({ConfigResource::Type::kTopic, topic.name});
@@ -217,11 +218,10 @@ Result<std::vector<TopicOutcome>> topic_add_partitions(Session& session,
     const TopicInfo* known = found.find(topic.name);
     if (!options.dry_run || topic.error_code != wire::ErrorCode::kNone || known == nullptr) continue;
     const auto before = static_cast<int32_t>(known->partitions.size());
-    session.report.footnote(
-        fmt::format("topic {} would grow from {} to {} partitions, for good; most keys would go to another "
-                    "partition than "
-                    "before, so their old and new records could be read out of order",
-                    topic.name, before, options.total > 0 ? options.total : before + options.add));
+    session.report.warn_last(fmt::format(
+        "topic {} would grow from {} to {} partitions, which cannot be undone; most keys would go to a "
+        "different partition than before, so their old and new records could be read out of order",
+        topic.name, before, options.total > 0 ? options.total : before + options.add));
   }
   return outcomes;
 }

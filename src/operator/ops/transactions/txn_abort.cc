@@ -57,7 +57,7 @@ Status write_refused_markers(Session& session, const std::string& id) {
   for (const OpenTransaction& state : *refused) {
     TRIBUTARY_TRY(write_marker(session.cluster(), state, info.producer_epoch + 1, commit));
     session.report.footnote(
-        fmt::format("{}-{} refused the coordinator's epoch; the transaction is now {} there",
+        fmt::format("{}-{} rejected the coordinator's epoch; the transaction is now {} there",
                     state.partition.first, state.partition.second, commit ? "committed" : "aborted"));
   }
   return {};
@@ -80,7 +80,7 @@ Result<wire::InitProducerIdResponse> succeed_producer(Session& session, const st
                                           .producer_epoch = answer->producer_epoch};
     if (answer->error_code != wire::ErrorCode::kConcurrentTransactions)
       return fail(Errc::kUnsupported,
-                  fmt::format("transactional id '{}': {}", id, describe(answer->error_code, {})));
+                  fmt::format("transactional ID '{}': {}", id, describe(answer->error_code, {})));
     TRIBUTARY_TRY(write_refused_markers(session, id));
   } while (Cluster::pause(end));
   return fail(Errc::kUnsupported,
@@ -103,8 +103,8 @@ Status fence_producer(Session& session, const TransactionInfo& info, bool passes
   }
   while (next.producer_id == info.producer_id && next.producer_epoch <= highest) {
     if (std::chrono::steady_clock::now() > end)
-      return fail(Errc::kBusy, fmt::format("the coordinator has reached epoch {}, but has to pass {}; "
-                                           "repeat the command, or raise --timeout",
+      return fail(Errc::kBusy, fmt::format("the coordinator has reached epoch {}, but must exceed {}; repeat "
+                                           "the command, or raise --timeout",
                                            next.producer_epoch, highest));
     TRIBUTARY_ASSIGN(next, succeed_producer(session, info.id, end));
   }
@@ -119,8 +119,9 @@ Status check_not_committed(Cluster& cluster, const TransactionInfo& info, bool f
   return fail(
       Errc::kUnsupported,
       fmt::format("the transaction of '{}' is committed and cannot be aborted; {}", info.id,
-                  is_stuck ? "a partition refuses its coordinator, and --fence completes the commit there"
-                           : "tributary txn describe shows the partitions that lack their marker"));
+                  is_stuck
+                      ? "a partition rejects the coordinator's marker, and --fence completes the commit there"
+                      : "tributary txn describe shows the partitions that lack their marker"));
 }
 
 // Fencing ends only what the coordinator knows of. Returns the partitions where that leaves something open.
@@ -148,14 +149,13 @@ void report_fencing(Session& session, const TransactionInfo& info, bool dry_run)
   session.report.footnote(std::move(text));
   const auto left = find_left_hanging(session.cluster(), info);
   if (!left)
-    return session.report.footnote(
-        fmt::format("it is unknown whether a transaction of it hangs: {}; see: tributary txn list",
-                    left.error().message));
+    return session.report.warn_last(fmt::format(
+        "cannot determine whether this producer has a hanging transaction: {}; see: tributary txn list",
+        left.error().message));
   for (const auto& [topic, partition] : *left)
-    session.report.footnote(
-        fmt::format("a transaction of it {2} in {0}-{1}; to end that, run next: tributary txn "
-                    "abort -t {0} -p {1}",
-                    topic, partition, dry_run ? "would still hang" : "still hangs"));
+    session.report.warn_last(fmt::format(
+        "a transaction of this producer {2} in {0}-{1}; to abort it, run: tributary txn abort -t {0} -p {1}",
+        topic, partition, dry_run ? "would still hang" : "still hangs"));
 }
 
 Result<TxnAbortResult> abort_by_id(Session& session, const TxnAbortOptions& options) {
@@ -178,15 +178,16 @@ Status check_hanging(const JudgedTransaction& one) {
                   "the topic is a mirror or is being restored; end the transaction at the source, or promote "
                   "the mirror");
     case TxnVerdict::kCoordinated:
-      return fail(Errc::kUnsupported,
-                  fmt::format("it does not hang: the coordinator of '{}' has it in state {}{}", one.owner->id,
-                              one.owner->state,
-                              one.owner->is_ongoing() ? ". To abort it as a whole: tributary txn abort " +
-                                                            shell_word(one.owner->id)
-                                                      : ", and will end it"));
+      return fail(
+          Errc::kUnsupported,
+          fmt::format("the transaction is not hanging: the coordinator of '{}' has it in state {}{}",
+                      one.owner->id, one.owner->state,
+                      one.owner->is_ongoing() ? ". To abort the whole transaction: tributary txn abort " +
+                                                    shell_word(one.owner->id)
+                                              : ", and will end it"));
     case TxnVerdict::kHangingUnfenced:
       return fail(Errc::kUnsupported,
-                  fmt::format("the producer of '{}' can still write, so a marker could tear its "
+                  fmt::format("the producer of '{}' can still write, so a marker could abort part of its "
                               "next transaction. First run: tributary txn abort {} --fence",
                               one.owner->id, shell_word(one.owner->id)));
     case TxnVerdict::kHanging:
@@ -230,7 +231,7 @@ Result<TxnAbortResult> abort_in_partition(Session& session, const TxnAbortOption
     }
     aborted.push_back({one.open.producer_id, one.open.first_offset});
     if (options.dry_run)
-      session.report.footnote(fmt::format("{} would be aborted, with its records from offset {} on", what,
+      session.report.footnote(fmt::format("{} would be aborted, with its records from offset {} onward", what,
                                           one.open.first_offset));
   }
   return TxnAbortResult{std::nullopt, std::move(aborted)};
@@ -251,11 +252,11 @@ Json to_json(const TxnAbortResult& result) {
 
 Result<TxnAbortResult> txn_abort(Session& session, const TxnAbortOptions& options) {
   if (!options.id.empty() && !options.topic.empty())
-    return fail(Errc::kInvalidArgument, "name a transactional id or a topic, but not both");
+    return fail(Errc::kInvalidArgument, "specify a transactional ID or a topic, but not both");
   if (!options.id.empty()) return abort_by_id(session, options);
   if (!options.topic.empty()) return abort_in_partition(session, options);
   return fail(Errc::kInvalidArgument,
-              "name a transactional id, or --topic and --partition of a hanging transaction");
+              "specify a transactional ID, or --topic and --partition of a hanging transaction");
 }
 
 }  // namespace tributary::ops

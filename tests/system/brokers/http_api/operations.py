@@ -90,6 +90,7 @@ def groups(cluster: Cluster) -> None:
     api.refuses(404, "", "GET groups/-", name=name)
     api.change("POST groups/workers/seek", api.watch("groups", "type"), to="start", topics=["orders"], share=True)
     assert [api.read("groups/workers")[field] for field in ("type", "total_lag")] == ["share", 80]
+    assert api.ask("GET groups/workers/in-flight") == []
     settings = api.watch("groups/workers/settings", "value")
     api.change("PATCH groups/workers/settings", settings, set=["share.auto.offset.reset=earliest"])
     assert "earliest" in settings()
