@@ -68,8 +68,8 @@ start_offset end_offset message`))
 `archive rewrite-hourly` | array of `topic partition key`
 `archive list` | array of topic names
 `archive resume` | `was_held`
-`archive settings` | array of objects whose fields depend on `type`: `config` (`name value`), `user` (`name mechanism iterations`), `quota` (`entity name \
-value`), `acl` ({Rule})
+`archive settings` | array of objects whose fields depend on `type`: `config` (`name value`), `user` (`name mechanism iterations`), \
+`quota` (`entity name value`), `acl` ({Rule})
 `restore` | array of {RestoredTopic}; with `--wait` also `records records_exact transactions_in_doubt`
 `group restore` | array of `group topic partition offset error`
 `platform leftovers` | one object per line, as for `consume`
