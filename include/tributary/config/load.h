@@ -30,11 +30,9 @@ struct Surroundings {
   std::function<Result<std::string>(const std::string& path)> read_file;
   std::function<std::optional<std::string>(const std::string& name)> environment;
   // Whether `host` is an address of this machine, as seen from this process.
-  std::function<bool(const std::string& host)> is_own_address = [](const std::string&) {
-    return true;
-    std::string_view advice_on_unset_variable = {};  // appended to that error
-  };
+  std::function<bool(const std::string& host)> is_own_address = [](const std::string&) { return true; };
   std::function<std::vector<std::string>()> variable_names = [] { return std::vector<std::string>(); };
+  std::string_view advice_on_unset_variable = {};  // appended to that error
 };
 Surroundings real_surroundings();
 
