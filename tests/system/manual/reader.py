@@ -13,7 +13,7 @@ from transcripts import Command, File, Running, steps_of
 
 COMMAND_SECONDS = 180
 # What each target runs once it has built the programs, and what it prints when it is ready.
-TARGETS = {"make run": ("examples/one-broker", "console: http"), "make cluster": ("examples/three-brokers", "Three brokers are ready"),
+TARGETS = {"make run": ("examples/one-broker", " ready\n"), "make cluster": ("examples/three-brokers", "Three brokers are ready"),
            "make store": ("examples/object-store", "is ready")}
 # A reader is slower than this test. So a command that only reads is repeated until it prints what the page shows.
 ONLY_READS = re.compile(r"(?:\w+=\S+ )*(?:curl (?!.*(?:-X|-d|--data|--json))|grep |ls |find |cat |tail |kcat .*-[CL]|"
