@@ -110,6 +110,7 @@ Result<std::optional<Frame>> Handshake::take_mechanisms(ByteView bytes) {
 
 Result<std::optional<Frame>> Handshake::take_token(ByteView bytes) {
   TRIBUTARY_ASSIGN(const auto response, read<wire::SaslAuthenticateResponse>(bytes));
+  // Released Helm charts match "refused the ... login".
   if (response.error_code != ErrorCode::kNone)
     return denied(fmt::format("it refused the {} login: {}", login_->mechanism(),
                               shown(response.error_message.value_or(wire::error_name(response.error_code)))));

@@ -83,6 +83,7 @@ std::optional<std::string> user_name_of(const Context& context) {
 void add_warnings(const ListenerToCheck& listener, const Context& context, TimestampMs now,
                   TlsFindings& found) {
   X509* leaf = context.stores.chain.front().get();
+  // Released Helm charts match "NAME advertises HOST, but".
   if (!listener.advertised_host.empty() && !names_host(leaf, listener.advertised_host)) {
     found.warnings.push_back(
         fmt::format("{} advertises {}, but its certificate lists {}; clients that check host names will "
