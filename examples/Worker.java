@@ -9,7 +9,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * A member of the share group "workers", which takes flights from the topic "jobs". Arguments: BOOTSTRAP FIX. Until the file FIX exists,
- * it fails on flights to Honolulu: it releases them, so the broker delivers them again, and in the end writes dead letters.
+ * it fails on flights to Honolulu: it releases them, so the broker delivers them again, and finally writes them to the
+ * dead-letter topic.
  */
 public final class Worker {
     public static void main(String[] arguments) {

@@ -1,7 +1,7 @@
 """What `regions-demo` and `secure-demo` share: nine brokers, the flights, the table and the count.
 
 The brokers of a cluster share config/demo/CLUSTER.yaml. Their data is in build/demo while they run, and deleted at the end. The table is
-what the centre says of its links while they work; at the end every record is read back and counted against what was produced.
+the status of the central cluster's links. At the end, every record is read back and compared with what was produced.
 """
 import contextlib
 import fcntl
@@ -67,7 +67,7 @@ def work_folder() -> Iterator[None]:
 
 
 class Setup:
-    """How the clusters are set up and used: open to everybody."""
+    """How the clusters are set up and used: unsecured."""
 
     def prepare(self) -> None:
         """Runs before any broker."""
@@ -172,7 +172,7 @@ def ask(setup: Setup, *words: str) -> Any:
 
 
 class Progress:
-    """What the centre says of its links, redrawn in place on a terminal, else printed with each piece of news."""
+    """The status of the central cluster's links, redrawn in place on a terminal, else printed with each piece of news."""
 
     def __init__(self, setup: Setup) -> None:
         self.setup = setup
@@ -192,7 +192,7 @@ class Progress:
             if last:
                 return
             if time.monotonic() > end:
-                sys.exit(f"demo: the centre does not have every record once after {PATIENCE} s")
+                sys.exit(f"demo: the central cluster does not have every record once after {PATIENCE} s")
             time.sleep(0.3)
 
 
@@ -201,10 +201,10 @@ def position(link: Link, flow: str) -> int:
 
 
 def table(links: list[Link]) -> list[str]:
-    lines = [f"{'region':8} {'copied':>9} {'gathered':>9} {'behind by':>10}   state"]
+    lines = [f"{'region':8} {'mirrored':>9} {'aggregated':>10} {'lag':>10}   state"]
     for link in links:
         lag = "-" if link["lag_seconds"] is None else f"{link['lag_seconds']:.2f} s"
-        lines.append(f"{link['name']:8} {position(link, 'copy'):9,} {position(link, 'all'):9,} {lag:>10}   {link['state']}")
+        lines.append(f"{link['name']:8} {position(link, 'copy'):9,} {position(link, 'all'):10,} {lag:>10}   {link['state']}")
     return lines
 
 
@@ -220,19 +220,19 @@ def gather(setup: Setup, clusters: Clusters, total: int) -> None:
     progress = Progress(setup)
     producers = [produce(setup, region) for region in REGIONS]
     with ending(producers):
-        progress.show_until(lambda links: gathered(links) > total / 4, "all nine brokers run")
+        progress.show_until(lambda links: gathered(links) > total / 4, "all nine brokers are running")
         leader = ask(setup, "quorum", "describe")["leader"]
         clusters.kill("centre", leader)
         begin = time.monotonic()
         while (successor := ask(setup, "quorum", "describe")["leader"]) in (None, leader):
             if time.monotonic() > begin + PATIENCE:
-                sys.exit(f"demo: the centre has no active controller after {PATIENCE} s")
+                sys.exit(f"demo: the central cluster has no active controller after {PATIENCE} s")
             time.sleep(0.1)
         taken_after = time.monotonic() - begin
-        news = f"broker {leader}, the centre's active controller, was killed; broker {successor} took over after {taken_after:.1f} s"
+        news = f"central cluster: killed broker {leader}, the active controller; broker {successor} took over after {taken_after:.1f} s"
         progress.show_until(lambda links: gathered(links) > total / 2, news)
         clusters.start([("centre", leader)])
-        progress.show_until(finished, f"{news}; broker {leader} is back")
+        progress.show_until(finished, f"{news}; broker {leader} restarted")
 
 
 def read_back(setup: Setup, topic: str) -> list[str]:
@@ -241,7 +241,7 @@ def read_back(setup: Setup, topic: str) -> list[str]:
 
 
 def verify(setup: Setup, late: int) -> bool:
-    """Every record once: nothing lost, nothing doubled, nothing changed."""
+    """Every record once: nothing lost, nothing duplicated, nothing changed."""
     produced = {f"{region}.flights": sorted((WORK / f"{region}.txt").read_text().splitlines()) for region in REGIONS}
     produced["flights"] = sorted(line for lines in produced.values() for line in lines)
     equal = {topic: sorted(read_back(setup, topic)) == lines for topic, lines in produced.items()}
@@ -253,11 +253,11 @@ def verify(setup: Setup, late: int) -> bool:
 
 
 def stay(setup: Setup) -> None:
-    """Each region sends its flights again, 50 a second, and a group reads them in the centre. Only a signal ends this."""
+    """Each region sends its flights again, 50 a second, and a group reads them in the central cluster, until a signal."""
     print()
     for cluster in PORTS:
         print(f"{cluster:8} brokers: {addresses(cluster)}\n{'':8} console: {setup.console(cluster)}")
-    print("Flights keep coming until Ctrl-C ends all. Open the centre's console, or try in another terminal:\n"
+    print("Flights are produced until you press Ctrl-C. Open the central cluster's console, or try in another terminal:\n"
           f"  build/release/bin/tributary -X 127.0.0.1:{PORTS['centre']}192 link describe jfk", *setup.tool_options(), flush=True)
     flights = [itertools.cycle((WORK / f"{region}.txt").read_bytes().splitlines(keepends=True)) for region in REGIONS]
     producers = [start_producer(setup, region) for region in REGIONS]
@@ -272,7 +272,7 @@ def stay(setup: Setup) -> None:
                 os.write(producer.stdin.fileno(), b"".join(itertools.islice(own, 10)))
             except BrokenPipeError:
                 # The clusters stay, because their user may have deleted the topic to see what happens.
-                print("demo: a producer has failed, so no more flights come", flush=True)
+                print("demo: a producer has failed, so no more flights are produced", flush=True)
                 signal.pause()
             time.sleep(0.1)
 
@@ -280,7 +280,7 @@ def stay(setup: Setup) -> None:
 def show(setup: Setup) -> int:
     os.chdir(ROOT)
     for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, lambda *_: sys.exit("demo: ended by a signal"))
+        signal.signal(number, lambda *_: sys.exit("demo: stopped by a signal"))
     clusters = Clusters(setup)
     with work_folder(), ending(clusters.processes.values()):
         total, late = split_flights()
@@ -289,7 +289,7 @@ def show(setup: Setup) -> int:
             clusters.start([(cluster, node) for cluster in together for node in NODES])
             for cluster in together:
                 setup.admit(cluster)
-        print(f"The centre's console: {setup.console('centre')}", flush=True)
+        print(f"The central cluster's console: {setup.console('centre')}", flush=True)
         gather(setup, clusters, total)
         good = verify(setup, late) and setup.finale()
         if "--stay" in sys.argv[1:]:
