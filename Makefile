@@ -25,7 +25,7 @@ run: broker    ## install packages, build, and start one broker with its data in
 	@echo "The command-line tool is built while the broker runs. A line will say when build/release/bin/tributary is ready."
 	@exec $(AS_OWNER) sh -c 'setpriv --pdeathsig TERM nice cmake/build --jobs $(JOBS) --quiet tributary & exec $(ONE_BROKER)'
 
-cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data/cluster
+cluster: programs    ## build, start three brokers as one cluster with config/cluster.yaml and data in ./data.cluster
 	@examples/three-brokers
 
 store:    ## start MinIO on 127.0.0.1:9000 with the bucket my-backup, to try the archive

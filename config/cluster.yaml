@@ -14,4 +14,4 @@ broker.rack: rack-${NODE}
 default.replication.factor: 3
 min.insync.replicas: 2
 
-log.dirs: data/cluster/${NODE}
+log.dirs: data.cluster/${NODE}
