@@ -96,7 +96,7 @@ monitoring:
 
 # A roll pauses that long after each broker, so that clients find it again.
 minReadySeconds: 10
-# A broker that is told to stop serves on for up to that long, while the others cannot do without it.
+# A broker that is told to stop keeps serving for up to that long, while the others cannot do without it.
 safeShutdownSeconds: 900
 
 # Jobs before and after each change: image, configuration, logins and scaling down are checked first, and health at the end.
