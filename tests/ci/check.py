@@ -18,7 +18,8 @@ USED_BY = {"check_dump": "tests/interop/kafka/compaction", "dump_log.sh": "tests
            "flights": "examples/flights_demo.py", "logs-alike": "tests/interop/kafka/kafka-brokers",
            "rolling-upgrade": "tests/system/brokers/upgrade", "start-too-new": "tests/interop/kafka/mixed.d/join.sh",
            "librdkafka": ".ci/checks", "matrix": ".ci/checks", "kafka-tools": ".ci/checks",
-           "one-broker": "Makefile", "three-brokers": "Makefile"}
+           "one-broker": "Makefile", "three-brokers": "Makefile", "object-store": "Makefile",
+           "billing.py": "docs/guides/transactions.md", "run": "docs/guides/share-groups.md"}
 
 
 def output(*command: object) -> str:

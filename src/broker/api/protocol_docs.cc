@@ -35,7 +35,7 @@ std::string protocol_docs_markdown() {
       "Kafka's."
       "\n\nDescribeAcls, CreateAcls and DeleteAcls answer SECURITY_DISABLED without `authorizer.class.name`."
       "\nThe two APIs for telemetry are advertised only while the cluster has a "
-      "[subscription](../operate/monitoring.md#metrics-of-clients).";
+      "[subscription](../operate/monitoring.md#client-metrics-kip-714).";
   for (const Api& api : api_table().rows()) {
     if (api.advertised_min == api.min_version) continue;
     text += fmt::format(
