@@ -5,8 +5,8 @@ import { UsersPanel } from "./UsersPanel";
 
 export function AccessView({ tab = "users" }: { tab?: string }) {
   return (
-    <View title="Access" summary="Who may connect with a Kafka client, what they may do, and how much.">
-      <Tabs base={["access"]} tabs={["users", "rules", "quotas"]} current={tab} />
+    <View title="Access" summary="Authentication, authorization and quotas for Kafka clients.">
+      <Tabs base={["access"]} tabs={["users", "rules", "quotas"]} titles={{ rules: "ACLs" }} current={tab} />
       {tab === "users" && <UsersPanel />}
       {tab === "rules" && <RulesPanel />}
       {tab === "quotas" && <QuotasPanel />}

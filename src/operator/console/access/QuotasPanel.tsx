@@ -20,9 +20,9 @@ type Entity = Pick<Quota, "user" | "client_id" | "ip">;
 const CONNECTIONS = "connection_creation_rate";
 
 const HINTS: Record<string, string> = {
-  producer_byte_rate: "Bytes per second at each broker, such as 10MB.",
-  consumer_byte_rate: "Bytes per second at each broker, such as 10MB.",
-  request_percentage: "100 is the time of one thread.",
+  producer_byte_rate: "Bytes per second per broker, such as 10MB.",
+  consumer_byte_rate: "Bytes per second per broker, such as 10MB.",
+  request_percentage: "Percentage of the time of one thread.",
   controller_mutation_rate: "Partitions created or deleted per second.",
   [CONNECTIONS]: "New connections per second.",
 };
@@ -34,11 +34,13 @@ function optionsOf({ user, client_id, ip }: Entity): Record<string, unknown> {
   );
 }
 
-const nameOf = ({ user, client_id, ip }: Entity) =>
-  [user, client_id, ip]
-    .filter((name) => name !== null)
-    .map((name) => name || "each")
-    .join(", ");
+const PART_NAMES = { user: "user", client_id: "client ID", ip: "IP address" };
+
+const nameOf = (entity: Entity) =>
+  (["user", "client_id", "ip"] as const)
+    .filter((part) => entity[part] !== null)
+    .map((part) => (entity[part] ? `${PART_NAMES[part]} ${entity[part]}` : `each ${PART_NAMES[part]}`))
+    .join(" and ");
 
 function SetQuota({ old }: { old?: Quota }) {
   const [quota, setQuota] = useState(old?.quota ?? "producer_byte_rate");
@@ -50,8 +52,9 @@ function SetQuota({ old }: { old?: Quota }) {
   const options = optionsOf(old ?? entity);
   return (
     <ChangeDialog
-      title={old ? `Change ${quota} of ${nameOf(old)}` : "Set a quota"}
+      title={old ? `Change ${quota} for ${nameOf(old)}` : "Set a quota"}
       verb="Set quota"
+      summary={() => `Set ${quota} to ${value} for ${nameOf(old ?? entity)}.`}
       call={
         value && Object.keys(options).length > 0
           ? { method: "POST", path: "v1/quotas/set", body: { ...options, quotas: [`${quota}=${value}`] } }
@@ -74,8 +77,8 @@ function SetQuota({ old }: { old?: Quota }) {
           {parts.map((part) => (
             <TextField
               key={part}
-              label={{ user: "User", client_id: "Client id", ip: "Address" }[part]}
-              placeholder="A name, or * for each"
+              label={{ user: "User", client_id: "Client ID", ip: "IP address" }[part]}
+              placeholder="Name, or * for the default"
               value={typed[part]}
               onChange={(text) => setTyped({ ...typed, [part]: text })}
             />
@@ -89,14 +92,15 @@ function SetQuota({ old }: { old?: Quota }) {
 function RemoveQuota({ old }: { old: Quota }) {
   return (
     <ChangeDialog
-      title={`Remove ${old.quota} of ${nameOf(old)}`}
+      title={`Remove ${old.quota} for ${nameOf(old)}`}
       verb="Remove quota"
+      summary={() => `Remove the ${old.quota} quota of ${limitOf(old)} for ${nameOf(old)}.`}
       call={{ method: "POST", path: "v1/quotas/unset", body: { ...optionsOf(old), quotas: [old.quota] } }}
     />
   );
 }
 
-const partCell = (name: string | null) => (name === "" ? <Badge>Each</Badge> : (name ?? UNKNOWN));
+const partCell = (name: string | null) => (name === "" ? <Badge>Default</Badge> : (name ?? UNKNOWN));
 
 function limitOf({ quota, value }: Quota): string {
   if (quota.endsWith("byte_rate")) return bytesPerSecond(Number(value));
@@ -105,8 +109,8 @@ function limitOf({ quota, value }: Quota): string {
 
 const COLUMNS: Column<Quota>[] = [
   { title: "User", cell: ({ user }) => partCell(user) },
-  { title: "Client id", cell: ({ client_id }) => partCell(client_id) },
-  { title: "Address", cell: ({ ip }) => partCell(ip) },
+  { title: "Client ID", cell: ({ client_id }) => partCell(client_id) },
+  { title: "IP address", cell: ({ ip }) => partCell(ip) },
   { title: "Quota", look: "mono", cell: ({ quota }) => quota },
   { title: "Limit", look: "number", cell: limitOf },
   {
@@ -116,14 +120,14 @@ const COLUMNS: Column<Quota>[] = [
       <>
         <ChangeButton
           kind="quiet"
-          label={visible(`Edit ${old.quota} of ${nameOf(old)}`)}
+          label={visible(`Edit ${old.quota} for ${nameOf(old)}`)}
           onClick={() => openDialog(<SetQuota old={old} />)}
         >
           Edit
         </ChangeButton>
         <ChangeButton
           kind="quiet"
-          label={visible(`Remove ${old.quota} of ${nameOf(old)}`)}
+          label={visible(`Remove ${old.quota} for ${nameOf(old)}`)}
           onClick={() => openDialog(<RemoveQuota old={old} />)}
         >
           Remove
@@ -138,7 +142,7 @@ export function QuotasPanel() {
   const quotas = useSteady(useResource<Page<Quota>>(usePagePath("v1/quotas", listing), 15_000));
   const empty = (
     <Empty icon="overview" title="No quotas yet">
-      A quota limits what a user, a client or an address may use of each broker.
+      A quota is a per-broker rate limit for a user, a client ID or an IP address.
     </Empty>
   );
   return (

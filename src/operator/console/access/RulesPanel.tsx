@@ -38,7 +38,7 @@ const COLUMNS: Column<Rule>[] = [
       </>
     ),
   },
-  { title: "From", look: "minor", cell: ({ host }) => (host === "*" ? "Any address" : host) },
+  { title: "Host", look: "minor", cell: ({ host }) => (host === "*" ? "Any host" : host) },
   {
     title: "Actions",
     look: "actions",
@@ -46,7 +46,7 @@ const COLUMNS: Column<Rule>[] = [
       isNameable(rule.resource_type) && (
         <ChangeButton
           kind="quiet"
-          label={visible(`Remove the rule ${rule.principal} ${rule.operation} ${rule.resource_name}`)}
+          label={visible(`Remove the ACL ${rule.principal} ${rule.operation} ${rule.resource_name}`)}
           onClick={() => openDialog(<RemoveRule rule={rule} />)}
         >
           Remove
@@ -64,9 +64,9 @@ export function RulesPanel() {
   if (hasRules === false) {
     return (
       <div className="card">
-        <Empty icon="key" title="Access control is off">
-          Every client may do everything. Set authorizer.class.name and super.users in the brokers&apos; file to turn
-          rules on.
+        <Empty icon="key" title="Authorization is disabled">
+          Every client is allowed every operation. To enable ACLs, set authorizer.class.name and super.users in the
+          configuration file of each broker.
         </Empty>
       </div>
     );
@@ -75,21 +75,21 @@ export function RulesPanel() {
     <>
       <Button onClick={() => openDialog(<CheckAccess />)}>Check access</Button>
       <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<AddRule />)}>
-        Add rule
+        Add ACL
       </ChangeButton>
     </>
   );
   return (
-    <Panel title="Rules" of={rules} lead={<SearchBox label="Search rules" listing={listing} />} tools={tools}>
+    <Panel title="ACLs" of={rules} lead={<SearchBox label="Search ACLs" listing={listing} />} tools={tools}>
       {(page) => (
         <PagedTable
-          label="Rules"
+          label="ACLs"
           page={page}
           listing={listing}
           columns={COLUMNS}
           empty={
-            <Empty icon="key" title="No rules yet">
-              Only super users may do anything, unless allow.everyone.if.no.acl.found lets everybody do everything.
+            <Empty icon="key" title="No ACLs yet">
+              Without ACLs, only super users have access, unless allow.everyone.if.no.acl.found is true.
             </Empty>
           }
         />

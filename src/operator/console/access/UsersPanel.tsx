@@ -23,9 +23,13 @@ function generatedPassword(result: unknown) {
   return (
     <Notice
       tone="warn"
-      text="Copy the password now. Nobody can show it again."
+      title="Copy the password now. It cannot be shown again."
       action={<CopyButton text={password} label="Copy the password" />}
-    />
+    >
+      <p>
+        <code>{password}</code>
+      </p>
+    </Notice>
   );
 }
 
@@ -44,6 +48,11 @@ function SetPassword({ user }: { user?: string }) {
       title={user === undefined ? "Create a user" : `Change the password of ${user}`}
       verb={user === undefined ? "Create user" : "Change password"}
       call={name && (generates || password) ? call : null}
+      summary={() =>
+        user === undefined
+          ? `Create the user ${name}${generates ? " with a generated password" : ""}.`
+          : `Replace the password of ${user}${generates ? " with a generated password" : ""}.`
+      }
       after={generatedPassword}
     >
       {user === undefined && <TextField label="Name" value={name} onChange={setName} />}
@@ -64,9 +73,10 @@ function SetPassword({ user }: { user?: string }) {
 function DeleteUser({ name }: { name: string }) {
   return (
     <ChangeDialog
-      title={`Delete ${name}`}
+      title={`Delete user ${name}`}
       verb="Delete user"
-      about="This ends no connection and removes no rule."
+      summary={() => `Delete the credentials of the user ${name}.`}
+      caution="Open connections of this user stay open, and its ACLs are not removed."
       confirm={name}
       call={{ method: "DELETE", path: pathOf("users", name) }}
     />
@@ -81,7 +91,7 @@ const COLUMNS: Column<ListedUser>[] = [
         <span className="name">
           <Text>{name}</Text>
         </span>{" "}
-        {used_by_nodes && <Badge tone="info">Nodes log in as this user</Badge>}
+        {used_by_nodes && <Badge tone="info">Inter-broker user</Badge>}
       </>
     ),
   },
@@ -106,9 +116,9 @@ const COLUMNS: Column<ListedUser>[] = [
         <a
           className="button quiet"
           href={href(["access", "rules"], { q: `User:${name}` })}
-          aria-label={`Rules of ${visible(name)}`}
+          aria-label={`ACLs of ${visible(name)}`}
         >
-          Rules
+          ACLs
         </a>
         <ChangeButton
           kind="quiet"
@@ -134,8 +144,8 @@ export function UsersPanel() {
   const users = useSteady(useResource<Page<ListedUser>>(usePagePath("v1/users", listing), 15_000));
   const empty = (
     <Empty icon="key" title="No users yet">
-      Users log in with SCRAM, on listeners that ask for SASL. The console&apos;s own logins are in the broker&apos;s
-      file.
+      These users authenticate with SCRAM on SASL listeners. Console users are separate, and are set in the
+      configuration file.
     </Empty>
   );
   return (

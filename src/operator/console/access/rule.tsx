@@ -41,7 +41,7 @@ export function useRuleFields() {
       <Row>
         <TextField label="User" placeholder="alice, or * for all" value={principal} onChange={setPrincipal} />
         <Select label="Operation" value={operation} onChange={setOperation} choices={OPERATIONS} />
-        <TextField label="From the address" placeholder="Any" value={host} onChange={setHost} />
+        <TextField label="Host" placeholder="Any" value={host} onChange={setHost} />
       </Row>
       <Row>
         <Select label="Resource type" value={type} onChange={setType} choices={TYPES} />

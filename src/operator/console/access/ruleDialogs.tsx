@@ -2,12 +2,25 @@ import { useState } from "react";
 import { asApiError, request, withQuery } from "../api/client";
 import { Rule, Verdict } from "../api/schema";
 import { ChangeDialog } from "../change/ChangeDialog";
-import { sentence, words } from "../text/format";
+import { plural, sentence, words } from "../text/format";
 import { Button } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
 import { Check, Form } from "../ui/fields";
 import { Notice } from "../ui/Notice";
 import { resourceOption, useRuleFields } from "./rule";
+
+/** "1 ACL that allows User:anna Read on the topic orders" */
+function describe(rules: Rule[]): string {
+  const [rule] = rules;
+  if (!rule || rules.length > 1) return plural(rules.length, "ACL");
+  const { permission, principal, operation, resource_type, resource_name, pattern_type, host } = rule;
+  const type = resource_type === "TRANSACTIONAL_ID" ? "transactional ID" : resource_type.toLowerCase();
+  let resource = `the ${type} ${resource_name}`;
+  if (resource_type === "CLUSTER") resource = "the cluster";
+  else if (pattern_type === "PREFIXED") resource = `every ${type} with the prefix "${resource_name}"`;
+  else if (resource_name === "*") resource = `every ${type}`;
+  return `1 ACL that ${permission === "DENY" ? "denies" : "allows"} ${operation} on ${resource} for ${principal}${host === "*" ? "" : ` from ${host}`}`;
+}
 
 export function AddRule() {
   const { fields, hasName, options } = useRuleFields();
@@ -15,13 +28,14 @@ export function AddRule() {
   const [deny, setDeny] = useState(false);
   return (
     <ChangeDialog
-      title="Add a rule"
-      verb="Add rule"
+      title="Add an ACL"
+      verb="Add ACL"
+      summary={(rules: Rule[]) => `Add ${describe(rules)}.`}
       call={options && { method: "POST", path: "v1/acls", body: { ...options, prefix: prefix && hasName, deny } }}
     >
       {fields}
-      {hasName && <Check label="Also every name that begins like this" value={prefix} onChange={setPrefix} />}
-      <Check label="Deny. A denial wins over every rule that allows" value={deny} onChange={setDeny} />
+      {hasName && <Check label="Match the resource name as a prefix" value={prefix} onChange={setPrefix} />}
+      <Check label="Deny instead of allow (a deny ACL overrides every allow ACL)" value={deny} onChange={setDeny} />
     </ChangeDialog>
   );
 }
@@ -37,9 +51,10 @@ export function RemoveRule({ rule }: { rule: Rule }) {
   };
   return (
     <ChangeDialog
-      title={`Remove a rule of ${rule.principal}`}
-      verb="Remove rule"
-      about="This holds for open connections too."
+      title={`Remove an ACL of ${rule.principal}`}
+      verb="Remove ACL"
+      summary={(rules: Rule[]) => `Remove ${describe(rules)}.`}
+      about="The change also applies to connections that are already open."
       call={{ method: "POST", path: "v1/acls/remove", body }}
     />
   );

@@ -74,8 +74,11 @@ async function exchange({ method, path, body }: Call, options: CallOptions): Pro
     });
     return { status: response.status, headers: response.headers, body: await response.arrayBuffer() };
   } catch {
-    if (controller.signal.aborted) throw new ApiError(`The broker did not answer within ${timeoutMs / 1000} s.`, null);
-    throw new ApiError("The broker does not answer. Check that it runs, or open the console of another broker.", null);
+    if (controller.signal.aborted) throw new ApiError(`The broker did not respond within ${timeoutMs / 1000} s.`, null);
+    throw new ApiError(
+      "The broker is not responding. Check that it is running, or open the console on another broker.",
+      null,
+    );
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener("abort", abort);
@@ -94,7 +97,7 @@ function errorOf({ status, body }: Answer): ApiError {
     // A proxy answers with text or a page of its own.
   }
   const detail = text.trimStart().startsWith("<") ? "" : text.trim().slice(0, 300);
-  return new ApiError(detail || `The broker, or a proxy before it, answered with status ${status}.`, status);
+  return new ApiError(detail || `The broker, or a proxy in front of it, responded with status ${status}.`, status);
 }
 
 const needsLogin = ({ status, report }: ApiError) => status === 401 || report.code === "lacks_role";
@@ -109,7 +112,9 @@ export async function send(call: Call, options: CallOptions = {}): Promise<Answe
     if (!needsLogin(error) || options.authorization || (options.isPoll && error.status === 403)) throw error;
     if (used !== currentAuthorization()) continue;
     const reason =
-      error.status === 401 ? "The broker needs a login. If you had one, it is no longer valid." : error.message;
+      error.status === 401
+        ? "Log in to continue. If you were logged in, your credentials are no longer valid."
+        : error.message;
     const ways = (answer.headers.get("X-Tributary-Logins") ?? "password").split(",") as Way[];
     if (!(await askForLogin(reason, ways, isFirst && Boolean(options.isPoll)))) throw error;
   }
@@ -131,6 +136,6 @@ export async function request<T>(call: Call, options: CallOptions = {}): Promise
   try {
     return parseExact(text) as Report<T>;
   } catch {
-    throw new ApiError("The answer is not JSON. A proxy may have answered in place of the broker.", null);
+    throw new ApiError("The response is not JSON. It may have come from a proxy instead of the broker.", null);
   }
 }

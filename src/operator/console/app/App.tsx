@@ -50,7 +50,7 @@ function CurrentView({ path: [view = "", name, tab] }: { path: string[] }) {
     default:
       return (
         <View title="Not found">
-          <Empty icon="search" title="The console has no such view">
+          <Empty icon="search" title="This page does not exist">
             <a href={href([])}>Go to the overview</a>
           </Empty>
         </View>

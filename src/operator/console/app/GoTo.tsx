@@ -32,7 +32,7 @@ function usePlaces(typed: string): { places: Place[]; faults: string[]; isLoadin
   const places: Place[] = [
     ...SECTIONS.flatMap(({ entries }) => entries).map(([view, name, icon]) => ({
       name,
-      kind: "View",
+      kind: "Page",
       icon,
       path: [view],
     })),
@@ -88,7 +88,7 @@ function GoTo() {
           aria-expanded
           aria-controls={id}
           aria-activedescendant={at >= 0 ? `${id}${at}` : undefined}
-          placeholder="A part of a name"
+          placeholder="Page, topic, group or subject"
           spellCheck={false}
           value={typed}
           onChange={(event) => {
@@ -97,7 +97,7 @@ function GoTo() {
           }}
           onKeyDown={onKeyDown}
         />
-        <ul id={id} className="places" role="listbox" aria-label="Places">
+        <ul id={id} className="places" role="listbox" aria-label="Results">
           {places.map((place, number) => (
             <li
               key={href(place.path)}
@@ -115,9 +115,9 @@ function GoTo() {
           ))}
         </ul>
         {places.length === 0 && faults.length === 0 && (
-          <p className="muted">{isLoading ? "Searching…" : "Nothing has such a name."}</p>
+          <p className="muted">{isLoading ? "Searching…" : "No name matches."}</p>
         )}
-        <Notices tone="warn" title="A part is missing" lines={faults} />
+        <Notices tone="warn" title="Some results are missing" lines={faults} />
       </div>
     </Dialog>
   );

@@ -24,7 +24,7 @@ export function LoginDialog({ prompt }: { prompt: LoginPrompt }) {
       refreshAll();
     } catch (thrown) {
       const { status, message } = asApiError(thrown);
-      setError(status === 401 ? "The user or the password is wrong." : message);
+      setError(status === 401 ? "The user name or password is incorrect." : message);
     }
   }
 
@@ -47,7 +47,7 @@ export function LoginDialog({ prompt }: { prompt: LoginPrompt }) {
                 onChange={setPassword}
                 type="password"
                 autoComplete="current-password"
-                hint="This login lasts until you reload the page. After that, the browser uses the login from its own prompt again."
+                hint="You stay logged in until you reload the page. The browser then uses the credentials from its own prompt again."
               />
             </>
           )}

@@ -54,7 +54,7 @@ function ThemeSwitch() {
 
 function HealthWord() {
   const { data, error } = useHealth();
-  if (error) return <Status tone="bad">{error.status === null ? "No answer" : "Health unknown"}</Status>;
+  if (error) return <Status tone="bad">{error.status === null ? "Not responding" : "Health unknown"}</Status>;
   if (!data) return <Status tone="plain">Checking</Status>;
   return <Status tone={data.healthy ? "good" : "bad"}>{data.healthy ? "Healthy" : "Not healthy"}</Status>;
 }
@@ -66,12 +66,12 @@ function Login({ session: { user, role, logins } }: { session: Session }) {
   const leave = () => void logOut(logins).catch((error: unknown) => setFailure(asApiError(error).message));
   return (
     <>
-      <span>{isRefused ? "Your login has ended" : <Text>{`${user ?? "Anonymous"} may ${role}`}</Text>}</span>
+      <span>{isRefused ? "Your session has ended" : <Text>{`${user ?? "Anonymous"} (role: ${role})`}</Text>}</span>
       <span>
         {(!isIn || logins.includes("password")) && (
           <button
             className="link"
-            onClick={() => void askForLogin("Log in as a user of the admin port.", logins, false)}
+            onClick={() => void askForLogin("Log in with the credentials of a console user.", logins, false)}
           >
             {isIn ? "Switch user" : "Log in"}
           </button>

@@ -1,5 +1,5 @@
-import { useResource } from "../api/resource";
-import { ArchivedTopic } from "../api/schema";
+import { Resource, useResource } from "../api/resource";
+import { Archive, ArchivedTopic } from "../api/schema";
 import { href } from "../app/route";
 import { bytes, integer, largest, seconds, sentence, sum, UNKNOWN } from "../text/format";
 import { dateTime } from "../text/time";
@@ -19,28 +19,28 @@ const COLUMNS: Column<ArchivedTopic>[] = [
   { title: "Topic", sort: "topic", by: ({ topic }) => topic, cell: ({ topic }) => linkTo(topic) },
   { title: "Partitions", look: "number minor", cell: ({ partitions }) => integer(partitions) },
   {
-    title: "Waiting records",
+    title: "Pending records",
     look: "number minor",
     sort: "lag",
     by: ({ lag }) => lag,
     cell: ({ lag }) => integer(lag),
   },
   {
-    title: "Waiting bytes",
+    title: "Pending bytes",
     look: "number",
     sort: "bytes",
     by: (one) => one.lag_bytes,
-    cell: (one) => bytes(one.lag_bytes),
+    cell: (one) => bytes(one.lag === null ? null : one.lag_bytes),
   },
   {
-    title: "Behind",
+    title: "Archive lag",
     look: "number",
     sort: "seconds",
     by: (one) => one.lag_seconds,
-    cell: (one) => seconds(one.lag_seconds),
+    cell: (one) => seconds(one.lag === null ? null : one.lag_seconds),
   },
   {
-    title: "Hourly files until (UTC)",
+    title: "Hourly files complete to (UTC)",
     look: "number minor",
     cell: ({ hourly_files_until: until }) => (until ? dateTime(Date.parse(until)) : UNKNOWN),
   },
@@ -52,21 +52,21 @@ function FormerTopics({ current }: { current: ArchivedTopic[] }) {
   const archived = new Set(current.map(({ topic }) => topic));
   return (
     <Panel
-      title="Also in the store"
+      title="Other topics in the archive"
       detail="Deleted, or no longer archived"
       of={useResource<string[]>("v1/archive/topics", 60_000)}
-      tools={<SearchBox label="Search the store" listing={listing} />}
+      tools={<SearchBox label="Search the archive" listing={listing} />}
     >
       {(names) => (
         <LocalTable
-          label="Other topics in the store"
+          label="Other topics in the archive"
           listing={listing}
           rows={names.filter((name) => !archived.has(name))}
           textOf={String}
           columns={[{ title: "Topic", cell: linkTo }]}
           empty={
             <p className="nothing">
-              The store has no other topics. A deleted topic stays here, so that you can restore it.
+              The archive has no other topics. A deleted topic is listed here so that you can restore it.
             </p>
           }
         />
@@ -75,11 +75,31 @@ function FormerTopics({ current }: { current: ArchivedTopic[] }) {
   );
 }
 
+function Figures({ status }: { status: Resource<Archive> }) {
+  const { topics = [], faults = [] } = status.data ?? {};
+  // A broker that does not respond may have a backlog or an error of its own.
+  const isKnown = !status.error && (status.failures?.length ?? 0) <= faults.length;
+  const isLagKnown = isKnown && topics.every(({ lag }) => lag !== null);
+  return (
+    <Stats>
+      <Stat label="Archived topics" value={integer(topics.length)} />
+      <Stat label="Pending upload" value={bytes(isLagKnown ? sum(topics, (one) => one.lag_bytes) : null)} />
+      <Stat label="Maximum lag" value={seconds(isLagKnown ? largest(topics, (one) => one.lag_seconds) : null)} />
+      <Stat
+        label="Errors"
+        value={integer(isKnown || faults.length > 0 ? faults.length : null)}
+        tone={faults.length > 0 ? "bad" : undefined}
+      />
+    </Stats>
+  );
+}
+
 export function ArchiveView() {
   const { status, lacksStore } = useArchive();
   const listing = useListing();
   const { topics = [], faults = [] } = status.data ?? {};
-  const summary = "Records in an object store, beyond the retention and the loss of a cluster.";
+  const summary =
+    "The archive keeps copies of records in an object store, where they outlive retention and the loss of the cluster.";
   if (lacksStore) {
     return (
       <View title="Archive" summary={summary}>
@@ -89,8 +109,8 @@ export function ArchiveView() {
             title="This cluster has no archive"
             command="tributary.archive: {topics: ['.*'], s3: {bucket: my-backup}}"
           >
-            Give the brokers a bucket in S3, Azure or Google Cloud Storage, and you can replay or restore any hour of
-            any topic. Add this to their file:
+            With a bucket in S3, Azure or Google Cloud Storage, you can replay or restore any time range of an archived
+            topic. Add this setting to the configuration file of each broker:
           </Empty>
         </div>
       </View>
@@ -102,19 +122,12 @@ export function ArchiveView() {
       title="No topic is archived"
       command="tributary config set --broker-defaults tributary.archive.topics='orders.*'"
     >
-      Choose the topics by regular expressions.
+      Select the topics to archive with regular expressions:
     </Empty>
   );
   return (
     <View title="Archive" summary={summary}>
-      {topics.length > 0 && (
-        <Stats>
-          <Stat label="Archived topics" value={integer(topics.length)} />
-          <Stat label="Waiting for upload" value={bytes(sum(topics, (one) => one.lag_bytes))} />
-          <Stat label="Furthest behind" value={seconds(largest(topics, (one) => one.lag_seconds))} />
-          <Stat label="Faults" value={integer(faults.length)} tone={faults.length > 0 ? "bad" : undefined} />
-        </Stats>
-      )}
+      {topics.length > 0 && <Figures status={status} />}
       <Panel
         title="Archived topics"
         of={status}
@@ -125,7 +138,7 @@ export function ArchiveView() {
           <>
             <Notices
               tone="bad"
-              title="The archive is held up"
+              title="Archiving is blocked"
               lines={faults.map(({ broker, reason }) =>
                 broker < 0 ? sentence(reason) : `Broker ${broker}: ${reason}`,
               )}
@@ -151,7 +164,7 @@ export function ArchivedTopicView({ topic }: { topic: string }) {
     <View
       title={topic}
       parent="archive"
-      summary="Choose a span and a filter, count the records, then replay or restore them."
+      summary="Select a time range and a filter, then count, replay or restore the records."
     >
       <TimelinePanel topic={topic} />
     </View>

@@ -46,7 +46,7 @@ function Handle({ grip, whole, span, onChange }: Props & { grip: keyof Range }) 
       style={{ left: `${percentOf(span[grip], whole)}%` }}
       role="slider"
       tabIndex={0}
-      aria-label={grip === "from" ? "Start of the span" : "End of the span"}
+      aria-label={grip === "from" ? "Start of the time range" : "End of the time range"}
       aria-valuemin={whole.from}
       aria-valuemax={whole.to}
       aria-valuenow={span[grip]}

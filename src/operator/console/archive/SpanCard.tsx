@@ -75,12 +75,12 @@ export function SpanCard({ topic, timeline, span, wholeStart }: Props) {
   const count = () => setCounted({ selection: key, round: counted.round + 1 });
   return (
     <Card
-      title="Chosen span"
-      detail={`About ${compact(Math.round(estimate(timeline, span)))} records before the filter`}
+      title="Selected time range"
+      detail={`About ${compact(Math.round(estimate(timeline, span)))} records before filtering`}
       tools={
         (from || to) && (
           <Button kind="quiet" onClick={() => setParams({ from: null, to: null })}>
-            Choose all
+            Select all
           </Button>
         )
       }
@@ -93,7 +93,12 @@ export function SpanCard({ topic, timeline, span, wholeStart }: Props) {
             value={from}
             onChange={(text) => setParams({ from: text })}
           />
-          <TextField label="To (UTC)" placeholder="the end" value={to} onChange={(text) => setParams({ to: text })} />
+          <TextField
+            label="To (UTC)"
+            placeholder="End of the topic"
+            value={to}
+            onChange={(text) => setParams({ to: text })}
+          />
           {exists && (
             <TextField
               label="Filter"
@@ -115,7 +120,9 @@ export function SpanCard({ topic, timeline, span, wholeStart }: Props) {
               Show records
             </a>
           )}
-          {!exists && <span className="muted">The topic is deleted. Restore it to search or replay its records.</span>}
+          {!exists && (
+            <span className="muted">This topic has been deleted. Restore it to search or replay its records.</span>
+          )}
           <Copies topic={topic} timeline={timeline} selection={selection} />
         </div>
       </Form>

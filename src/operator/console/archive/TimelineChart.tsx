@@ -124,7 +124,7 @@ export function TimelineChart({ timeline, whole, children }: Props) {
           width={width}
           height={height}
           role="img"
-          aria-label="Records over time, and where each partition keeps them"
+          aria-label="Records over time, and where each partition stores them"
         >
           <Axis scale={scale} />
           <Buckets timeline={timeline} most={most} scale={scale} />

@@ -2,7 +2,7 @@ import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
 import { Timeline } from "../api/schema";
 import { setParams, useParam } from "../app/route";
-import { bytes, integer } from "../text/format";
+import { bytes, integer, offsetRange } from "../text/format";
 import { dateTime, parseTime } from "../text/time";
 import { Empty } from "../ui/Empty";
 import { Notices } from "../ui/Notice";
@@ -28,7 +28,7 @@ function Legend({ timeline: { partitions, partitions_total, hourly_files_until }
       {hourly_files_until !== null && (
         <span>
           <i className="swatch hourly" />
-          Hourly files are complete until {dateTime(hourly_files_until)}
+          Hourly files are complete up to {dateTime(hourly_files_until)}
         </span>
       )}
       {partitions_total > partitions.length && (
@@ -36,7 +36,7 @@ function Legend({ timeline: { partitions, partitions_total, hourly_files_until }
           The first {partitions.length} of {integer(partitions_total)} partitions
         </span>
       )}
-      <span className="tools">Bars count records. Drag to choose a span. Times are in UTC.</span>
+      <span className="tools">Bars show record counts. Drag to select a time range. Times are in UTC.</span>
     </div>
   );
 }
@@ -45,10 +45,7 @@ function gapsOf({ partitions }: Timeline): string[] {
   return partitions.flatMap(({ partition, spans }) =>
     spans
       .filter(({ kind }) => kind === "gap")
-      .map(
-        (gap) =>
-          `Partition ${partition}: offsets from ${integer(gap.start_offset)} and before ${integer(gap.end_offset)}`,
-      ),
+      .map((gap) => `Partition ${partition}: ${offsetRange(gap.start_offset, gap.end_offset)}`),
   );
 }
 
@@ -67,8 +64,8 @@ export function TimelinePanel({ topic }: { topic: string }) {
     return (
       <Panel title="Timeline" of={resource}>
         {() => (
-          <Empty icon="archive" title="No records to draw">
-            The timeline shows when records were written, and which of them the disks and the archive have.
+          <Empty icon="archive" title="No records to show">
+            The timeline shows when records were written, and whether they are on disk or in the archive.
           </Empty>
         )}
       </Panel>
@@ -90,7 +87,7 @@ export function TimelinePanel({ topic }: { topic: string }) {
               <Brush whole={whole} span={span} onChange={choose} />
             </TimelineChart>
             <Legend timeline={timeline} />
-            <Notices tone="warn" title="The archive lacks these records" lines={gapsOf(timeline)} />
+            <Notices tone="warn" title="These records are missing from the archive" lines={gapsOf(timeline)} />
           </>
         )}
       </Panel>

@@ -1,17 +1,20 @@
-import { ReactNode, useState } from "react";
+import { useState } from "react";
 import { pathOf } from "../api/client";
 import { isObject } from "../api/json";
 import { useResource } from "../api/resource";
-import { Link } from "../api/schema";
+import { Link, Replay, RestoredTopic } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeDialog } from "../change/ChangeDialog";
-import { ForgedOrigin } from "../dead_letters/ForgedOrigin";
+import { FORGEABLE_ORIGIN } from "../dead_letters/origin";
 import { DeleteLink } from "../map/dialogs";
 import { isDone } from "../map/link";
+import { isComplete } from "../records/scan";
+import { useScan } from "../records/useScan";
+import { plural, sum } from "../text/format";
+import { Text } from "../text/Text";
 import { TopicField } from "../topics/TopicField";
 import { closeDialog, openDialog } from "../ui/Dialog";
-import { Check, Choices, Select, TextField } from "../ui/fields";
-import { Notice } from "../ui/Notice";
+import { Check, Choices, Row, Select, TextField } from "../ui/fields";
 
 export interface Selection {
   from?: string;
@@ -24,15 +27,15 @@ function Follow({ link }: { link: string }) {
   const isOver = data && isDone(data) && !data.partitions.some(({ reason }) => reason);
   return (
     <p>
-      {isOver ? "All records are copied." : "The brokers copy the records now."}{" "}
+      {isOver ? "All records have been copied." : "The brokers are copying the records."}{" "}
       <a href={href(["map"], { link })} onClick={closeDialog}>
-        Follow the progress
+        Show the progress
       </a>
       {isOver && (
         <>
           , or{" "}
           <button className="link" onClick={() => openDialog(<DeleteLink name={link} />)}>
-            delete its link
+            delete the replay link
           </button>
         </>
       )}
@@ -41,15 +44,35 @@ function Follow({ link }: { link: string }) {
 }
 
 const RULES: Choices<string> = [
-  ["", "As the dry run says"],
-  ["source", "The one that it came from"],
-  ["murmur2", "By its key, as in Java clients"],
-  ["crc32", "By its key, as in librdkafka"],
+  ["", "Automatic"],
+  ["source", "Same partition number as the original"],
+  ["murmur2", "By key, like the Java client (murmur2)"],
+  ["crc32", "By key, like librdkafka (CRC32)"],
 ];
 
 function placementOf(rule: string, isOrigin: boolean) {
   if (rule === "") return isOrigin ? { partition_by: "headers" } : {};
   return rule === "source" ? { partition_by: rule } : { partition_by: "key", partitioner: rule };
+}
+
+interface AmountProps {
+  verb: string;
+  plan: Replay;
+  selection: Selection;
+}
+
+/** A dry run knows only offsets, so a search counts the records that the filter and the time range select. */
+function ReplaySummary({ verb, plan: { topic, into, partitions }, selection }: AmountProps) {
+  const scan = useScan(topic, { ...selection, mode: "count", order: "oldest" });
+  const offsets = sum(partitions, (part) => Number(part.end_offset) - Number(part.start_offset));
+  const isExact = isComplete(scan) && scan.unscanned.length === 0;
+  const amount = isExact ? plural(scan.matched, "record") : `up to ${plural(offsets, "record")}`;
+  return (
+    <>
+      <Text>{`${verb} ${amount} to ${into}.`}</Text>
+      {scan.isRunning && <small> Counting: {plural(scan.matched, "record")} so far…</small>}
+    </>
+  );
 }
 
 interface ReplayProps {
@@ -58,10 +81,10 @@ interface ReplayProps {
   /** Where dead letters say that they came from. */
   origin?: string;
   onSent?: () => void;
-  children?: ReactNode;
+  caution?: string;
 }
 
-export function ReplayDialog({ topic, selection, origin, onSent, children }: ReplayProps) {
+export function ReplayDialog({ topic, selection, origin, onSent, caution }: ReplayProps) {
   const [into, setInto] = useState(origin ?? "");
   const [keepsTimes, setKeepsTimes] = useState(false);
   const [rule, setRule] = useState("");
@@ -69,23 +92,32 @@ export function ReplayDialog({ topic, selection, origin, onSent, children }: Rep
   const body = { topic, into, ...selection, keep_timestamps: keepsTimes, ...placementOf(rule, into === origin) };
   return (
     <ChangeDialog
-      title={isLetters ? "Send dead letters back" : `Replay from ${topic}`}
+      title={isLetters ? "Send back dead-letter records" : `Replay from ${topic}`}
       verb={isLetters ? "Send back" : "Replay"}
       allowsFailures
-      about={`The brokers copy each chosen record once. The originals stay in ${topic}, so doing this again copies them again.`}
+      summary={(plan: Replay) => <ReplaySummary verb={isLetters ? "Send" : "Copy"} plan={plan} selection={selection} />}
+      about={`The brokers copy each selected record once. The originals stay in ${topic}, so repeating this creates duplicates.`}
+      caution={[
+        caution,
+        keepsTimes &&
+          `The retention of ${into} applies to the original timestamps, so old records may be deleted soon.`,
+      ]
+        .filter(Boolean)
+        .join("\n")}
       call={into ? { method: "POST", path: "v1/replay", body } : null}
       after={(result) => isObject(result) && typeof result.link === "string" && <Follow link={result.link} />}
       onApplied={onSent}
     >
-      {children}
-      <TopicField label="Into the topic" value={into} onChange={setInto} />
-      {origin && <ForgedOrigin />}
-      <Select label="Partition of each copy" value={rule} choices={RULES} onChange={setRule} />
-      <Check
-        label="Keep the timestamps, even if the target's retention then deletes the copies soon"
-        value={keepsTimes}
-        onChange={setKeepsTimes}
-      />
+      <Row>
+        <TopicField
+          label="Target topic"
+          hint={origin && into === origin ? FORGEABLE_ORIGIN : undefined}
+          value={into}
+          onChange={setInto}
+        />
+        <Select label="Target partition" value={rule} choices={RULES} onChange={setRule} />
+      </Row>
+      <Check label="Keep the original timestamps" value={keepsTimes} onChange={setKeepsTimes} />
     </ChangeDialog>
   );
 }
@@ -105,13 +137,25 @@ export function RestoreDialog({
       title={`Restore ${topic}`}
       verb="Restore"
       allowsFailures
-      about="A new topic gets the archived records, at the same offsets and with the same settings."
+      summary={(restored: RestoredTopic[]) =>
+        restored.length === 0
+          ? "There is nothing to restore."
+          : `Restore ${plural(
+              sum(restored, (one) => one.partitions),
+              "partition",
+            )} of ${topic} from the archive as the topic ${into}.`
+      }
+      about="A restore creates a topic with the archived records, at their original offsets and with the original settings."
+      caution={
+        Boolean(filter) &&
+        "A restore ignores the filter and copies all records in the time range. To apply the filter, use Replay."
+      }
       call={into ? { method: "POST", path: "v1/restore", body: { topics: [topic], into, from, to } } : null}
       after={() => (
         <p>
           Clients can read the records as they arrive.{" "}
           <a href={href(["map"], { link: "@archive" })} onClick={closeDialog}>
-            Follow the progress
+            Show the progress
           </a>
           , or{" "}
           <a href={href(["topics", into])} onClick={closeDialog}>
@@ -122,9 +166,6 @@ export function RestoreDialog({
       )}
     >
       <TextField label="Name of the new topic" value={into} onChange={setInto} />
-      {filter && (
-        <Notice tone="warn" text="A restore takes all records of the span. Only a replay applies the filter." />
-      )}
     </ChangeDialog>
   );
 }

@@ -3,7 +3,7 @@ import { Span, Timeline } from "../api/schema";
 export const KINDS: Record<Span["kind"], string> = {
   archived: "In the archive",
   disk: "On disk",
-  waiting: "Waits for the archive",
+  waiting: "Pending upload",
   gap: "Gap",
 };
 

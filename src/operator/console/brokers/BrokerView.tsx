@@ -27,7 +27,7 @@ interface Verdict {
 
 /** A no comes as status 409, with the same JSON as a yes. */
 async function askCanStop(id: number): Promise<Verdict> {
-  const when = () => `Asked at ${timeOfDay(Date.now())} UTC.`;
+  const when = () => `Checked at ${timeOfDay(Date.now())} UTC.`;
   let result: unknown;
   try {
     ({ result } = await request({ method: "GET", path: `v1/brokers/${id}/can-stop` }, { timeoutMs: 40_000 }));
@@ -40,11 +40,11 @@ async function askCanStop(id: number): Promise<Verdict> {
   if (can_stop)
     return {
       tone: "good",
-      title: `Yes, broker ${id} can stop`,
-      lines: [`${when()} The answer reserves nothing, so stop one node at a time.`],
+      title: `Broker ${id} can be stopped safely`,
+      lines: [`${when()} This check does not prevent others from stopping a node, so stop only one node at a time.`],
     };
   const lines = Array.isArray(reasons) ? reasons.map((reason) => sentence(String(reason))) : [];
-  return { tone: "warn", title: `No, broker ${id} cannot stop`, lines: [...lines, when()] };
+  return { tone: "warn", title: `Broker ${id} cannot be stopped safely`, lines: [...lines, when()] };
 }
 
 function CanStop({ id }: { id: number }) {
@@ -56,8 +56,8 @@ function CanStop({ id }: { id: number }) {
   };
   return (
     <Card
-      title="Can it stop?"
-      detail="Tells what would suffer without this broker."
+      title="Safe to stop?"
+      detail="Checks whether the cluster stays available without this broker."
       tools={<Button onClick={ask}>{verdict === "asking" ? "Checking…" : "Check now"}</Button>}
     >
       {verdict && verdict !== "asking" && <Notices {...verdict} />}
@@ -100,8 +100,8 @@ function OneBroker({ id }: { id: number }) {
           label="Leaders"
           value={broker ? `${integer(broker.leaders)} of ${integer(broker.replicas)}` : integer(null)}
         />
-        <Stat label="In" value={bytesPerSecond(load?.bytes_in)} />
-        <Stat label="Out" value={bytesPerSecond(load?.bytes_out)} />
+        <Stat label="Bytes in" value={bytesPerSecond(load?.bytes_in)} />
+        <Stat label="Bytes out" value={bytesPerSecond(load?.bytes_out)} />
         <Stat label="Connections" value={integer(load?.connections)} />
         <Stat label="Size" value={bytes(load?.size_bytes)} />
       </Stats>
@@ -109,7 +109,7 @@ function OneBroker({ id }: { id: number }) {
       <CanStop id={id} />
       {broker?.state === "OFFLINE" ? (
         <Card title="Settings">
-          <p className="nothing">Only a broker that runs can tell its settings.</p>
+          <p className="nothing">Settings are available only while the broker is running.</p>
         </Card>
       ) : (
         <SettingsPanel path={`v1/brokers/${id}/settings`} owner={`broker ${id}`} ownSource="DYNAMIC_BROKER_CONFIG" />
@@ -122,9 +122,9 @@ export function BrokerView({ id }: { id: string }) {
   if (/^\d+$/.test(id)) return <OneBroker id={Number(id)} />;
   return (
     <View
-      title="Settings of all brokers"
+      title="Cluster-wide settings"
       parent="brokers"
-      summary="They count for each broker that has no value of its own."
+      summary="These dynamic settings apply to every broker that does not override them."
     >
       <SettingsPanel
         path="v1/brokers/defaults/settings"

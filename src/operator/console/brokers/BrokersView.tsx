@@ -40,22 +40,22 @@ export function BrokersView() {
       by: ({ replicas }) => replicas,
       cell: ({ replicas }) => integer(replicas),
     },
-    { title: "In", look: "number minor", cell: (broker) => bytesPerSecond(loadOf(broker)?.bytes_in) },
-    { title: "Out", look: "number minor", cell: (broker) => bytesPerSecond(loadOf(broker)?.bytes_out) },
+    { title: "Bytes in", look: "number minor", cell: (broker) => bytesPerSecond(loadOf(broker)?.bytes_in) },
+    { title: "Bytes out", look: "number minor", cell: (broker) => bytesPerSecond(loadOf(broker)?.bytes_out) },
     { title: "Size", look: "number minor", cell: (broker) => bytes(loadOf(broker)?.size_bytes) },
     { title: "Disk", look: "minor", cell: ({ id }) => <DiskMeter broker={id} /> },
   ];
   const actions = (
     <>
       <a className="button" href={href(["brokers", "defaults"])}>
-        Settings of all brokers
+        Cluster-wide settings
       </a>
       <ChangeButton onClick={() => openDialog(<ElectLeaders />)}>Elect leaders</ChangeButton>
       <ChangeButton onClick={() => openDialog(<Reassign />)}>Reassign replicas</ChangeButton>
     </>
   );
   return (
-    <View title="Brokers" summary="Choose a broker to drain, replace or remove it." actions={actions}>
+    <View title="Brokers" summary="Select a broker to drain, replace or decommission it." actions={actions}>
       <Panel title="All brokers" of={useBrokers()}>
         {(brokers) => (
           <LocalTable

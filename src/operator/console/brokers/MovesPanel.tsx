@@ -13,12 +13,12 @@ import { CancelMoves } from "./dialogs";
 const COLUMNS: Column<RunningMove>[] = [
   { title: "Topic", cell: ({ topic }) => <TopicLink topic={topic} tab="partitions" /> },
   { title: "Partition", look: "number", cell: ({ partition }) => partition },
-  { title: "Brokers", cell: ({ from, to }) => `${from.join(", ")} → ${to.join(", ")}` },
+  { title: "Replicas", cell: ({ from, to }) => `${from.join(", ")} → ${to.join(", ")}` },
   {
     title: "Progress",
     cell: ({ topic, partition, copied_bytes, total_bytes }) => (
       <div className="metered">
-        <Meter role="progressbar" label={`Move of ${topic}-${partition}`} share={copied_bytes / total_bytes} />
+        <Meter role="progressbar" label={`Reassignment of ${topic}-${partition}`} share={copied_bytes / total_bytes} />
         {bytes(copied_bytes)} of {bytes(total_bytes)}
       </div>
     ),
@@ -34,7 +34,7 @@ const COLUMNS: Column<RunningMove>[] = [
     cell: ({ topic, partition }) => (
       <ChangeButton
         kind="quiet"
-        label={`Cancel the move of ${topic}-${partition}`}
+        label={`Cancel the reassignment of ${topic}-${partition}`}
         onClick={() => openDialog(<CancelMoves topic={topic} partition={partition} />)}
       >
         Cancel
@@ -54,25 +54,26 @@ export function MovesPanel({ broker }: { broker?: number }) {
   if (broker !== undefined && count === 0) return null;
   return (
     <Panel
-      title="Moves"
+      title="Reassignments"
       of={moves}
       detail={count > 0 && `${plural(count, "partition")} · ${copied} copied`}
       tools={
         count > 0 &&
         broker === undefined && (
-          <ChangeButton onClick={() => openDialog(<CancelMoves />)}>Cancel all moves</ChangeButton>
+          <ChangeButton onClick={() => openDialog(<CancelMoves />)}>Cancel all reassignments</ChangeButton>
         )
       }
     >
       {() => (
         <LocalTable
-          label="Moves"
+          label="Reassignments"
           listing={listing}
           rows={own}
           columns={COLUMNS}
           empty={
             <p className="nothing">
-              No replica is moving. Moves begin when you reassign topics, or decommission or replace a broker.
+              No reassignment is in progress. Reassignments start when you reassign replicas, or decommission or replace
+              a broker.
             </p>
           }
         />

@@ -1,21 +1,36 @@
 import { useState } from "react";
 import { useBrokers } from "../api/cluster";
+import { Broker, Election, Move } from "../api/schema";
 import { ChangeDialog } from "../change/ChangeDialog";
+import { capital, plural } from "../text/format";
 import { NumberField, numberOf, Select } from "../ui/fields";
 
 const ABOUT = {
-  drain: "Other brokers take over what it leads. It keeps its replicas, and gets no new ones.",
-  undrain: "It leads partitions and gets new replicas again.",
+  drain: "Draining moves partition leadership to other brokers. The broker keeps its replicas but gets no new ones.",
+  undrain: "An undrained broker leads partitions and gets new replicas again.",
   decommission:
-    "All its replicas move to other brokers. When the moves have ended, stop the broker and decommission it once more.",
+    "All replicas move to other brokers. When the reassignments have finished, stop the broker and decommission it again to unregister it.",
 };
 
-export function ChangeBroker({ id, action }: { id: number; action: keyof typeof ABOUT }) {
-  const verb = { drain: "Drain", undrain: "Undrain", decommission: "Decommission" }[action];
+type Action = keyof typeof ABOUT;
+
+function brokerSummary(action: Action, id: number, moves: Move[], broker?: Broker): string {
+  if (action === "drain")
+    return `Drain broker ${id}${broker ? `, which leads ${plural(broker.leaders, "partition")}` : ""}.`;
+  if (action === "undrain")
+    return `Return broker ${id}${broker ? `, which hosts ${plural(broker.replicas, "replica")},` : ""} to normal service.`;
+  if (moves.length === 0) return `Decommission broker ${id}, which has no replicas to move.`;
+  return `Move ${plural(moves.length, "replica")} from broker ${id} to other brokers.`;
+}
+
+export function ChangeBroker({ id, action }: { id: number; action: Action }) {
+  const verb = capital(action);
+  const broker = useBrokers().data?.find((one) => one.id === id);
   return (
     <ChangeDialog
       title={`${verb} broker ${id}`}
       verb={verb}
+      summary={(moves: Move[]) => brokerSummary(action, id, moves, broker)}
       about={ABOUT[action]}
       call={{ method: "POST", path: `v1/brokers/${id}/${action}` }}
       confirm={action === "decommission" ? String(id) : undefined}
@@ -30,18 +45,19 @@ export function ReplaceBroker({ id }: { id: number }) {
     <ChangeDialog
       title={`Replace broker ${id}`}
       verb="Replace"
-      about="All its replicas move to one other broker."
+      summary={(moves: Move[]) => `Move ${plural(moves.length, "replica")} from broker ${id} to broker ${successor}.`}
+      about="All replicas of this broker move to the replacement broker."
       confirm={String(id)}
       call={
         successor ? { method: "POST", path: `v1/brokers/${id}/replace`, body: { successor: Number(successor) } } : null
       }
     >
       <Select
-        label="Successor"
+        label="Replacement broker"
         value={successor}
         onChange={setSuccessor}
         choices={[
-          ["", "Choose a broker"],
+          ["", "Select a broker"],
           ...others.map((other): [string, string] => [String(other.id), `Broker ${other.id}`]),
         ]}
       />
@@ -58,10 +74,15 @@ export function Reassign({ topic }: { topic?: string }) {
     <ChangeDialog
       title={`Reassign ${topic ?? "all topics"}`}
       verb="Reassign"
-      about="Replicas spread over the racks, then evenly over the brokers. Those that are well placed stay."
+      summary={(moves: Move[]) =>
+        moves.length === 0
+          ? "No partition needs to be reassigned."
+          : `Reassign ${plural(moves.length, "partition")}${topic ? ` of ${topic}` : ""}.`
+      }
+      about="Replicas are spread across racks, then evenly across brokers. Replicas that are already well placed do not move."
       call={{ method: "POST", path: "v1/topics/reassign", body: { ...scopeOf(topic), replicas: numberOf(replicas) } }}
     >
-      <NumberField label="Replicas" min={1} placeholder="As many as now" value={replicas} onChange={setReplicas} />
+      <NumberField label="Replication factor" min={1} placeholder="Unchanged" value={replicas} onChange={setReplicas} />
     </ChangeDialog>
   );
 }
@@ -69,9 +90,14 @@ export function Reassign({ topic }: { topic?: string }) {
 export function ElectLeaders({ topic }: { topic?: string }) {
   return (
     <ChangeDialog
-      title={`Elect the leaders of ${topic ?? "all topics"}`}
+      title={`Elect preferred leaders for ${topic ?? "all topics"}`}
       verb="Elect"
-      about="Each partition is led by its first replica again, if that is in sync."
+      summary={(elections: Election[]) =>
+        elections.length === 0
+          ? "No partition needs a new leader."
+          : `Elect the preferred leader for ${plural(elections.length, "partition")}${topic ? ` of ${topic}` : ""}.`
+      }
+      about="The first replica of each partition becomes its leader, if that replica is in the ISR."
       call={{ method: "POST", path: "v1/topics/elect", body: scopeOf(topic) }}
     />
   );
@@ -81,9 +107,16 @@ export function CancelMoves({ topic, partition }: { topic?: string; partition?: 
   const body = { ...scopeOf(topic), partitions: partition?.toString() };
   return (
     <ChangeDialog
-      title={topic === undefined ? "Cancel all moves" : `Cancel the move of ${topic}-${partition ?? ""}`}
-      verb="Cancel moves"
-      about="The partitions go back to the replicas that they had."
+      title={
+        topic === undefined ? "Cancel all reassignments" : `Cancel the reassignment of ${topic}-${partition ?? ""}`
+      }
+      verb={topic === undefined ? "Cancel reassignments" : "Cancel reassignment"}
+      summary={(moves: Move[]) =>
+        moves.length === 0
+          ? "No reassignment is in progress."
+          : `Cancel the reassignment of ${plural(moves.length, "partition")}.`
+      }
+      about="Each partition returns to its previous replicas."
       call={{ method: "POST", path: "v1/topics/cancel-moves", body }}
     />
   );

@@ -10,8 +10,10 @@ export const addressOf = ({ host, port }: Broker) => (host === null ? UNKNOWN : 
 
 export const stateOf = ({ state, silent }: Broker) => (silent ? "SILENT" : state);
 
+export const stateNameOf = (broker: Broker) => (broker.silent ? "Unresponsive" : words(broker.state));
+
 export const BrokerState = ({ broker }: { broker: Broker }) => (
-  <Status tone={TONES[stateOf(broker)]}>{words(stateOf(broker))}</Status>
+  <Status tone={TONES[stateOf(broker)]}>{stateNameOf(broker)}</Status>
 );
 
 export function DiskMeter({ broker }: { broker: number }) {
@@ -21,9 +23,9 @@ export function DiskMeter({ broker }: { broker: number }) {
   if (total === 0) return <>{UNKNOWN}</>;
   const share = 1 - free / total;
   return (
-    <div className="metered" title={`${bytes(free)} of ${bytes(total)} are free`}>
+    <div className="metered" title={`${bytes(free)} of ${bytes(total)} free`}>
       <Meter
-        label={`Used disk of broker ${broker}`}
+        label={`Disk usage of broker ${broker}`}
         share={share}
         tone={share > 0.95 ? "bad" : share > 0.85 ? "warn" : "info"}
       />

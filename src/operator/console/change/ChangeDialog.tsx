@@ -1,7 +1,7 @@
 import { ReactNode, useEffect, useRef, useState } from "react";
 import { ApiError, Call } from "../api/client";
 import { sentence } from "../text/format";
-import { visible } from "../text/Text";
+import { Text, visible } from "../text/Text";
 import { Button, CopyButton } from "../ui/Button";
 import { closeDialog, Dialog } from "../ui/Dialog";
 import { Command } from "../ui/Empty";
@@ -13,43 +13,64 @@ import { isUnanswered, Outcome, Pin, useChange } from "./useChange";
 const LONGEST_COMMAND = 20_000;
 const MOST_NOTES = 70;
 
-/** The broker refuses a change that would lock the nodes out, unless it is forced. */
+/** "usable" is a dry run that failed in part, but still allows the change. */
+type Step = "preview" | "usable" | "apply";
+
+/** The broker rejects a change that would lock the nodes out, unless it is forced. */
 const needsForce = (outcome: Outcome | null) => outcome?.error?.report.code === "needs_force";
 
-function Failure({ error, isDryRun }: { error: ApiError; isDryRun: boolean }) {
-  let title = isDryRun ? "The dry run failed" : "The change failed";
+function Failure({ error, step }: { error: ApiError; step: Step }) {
+  let title = { preview: "The dry run failed", usable: "Part of this change would fail", apply: "The change failed" }[
+    step
+  ];
   let advice = "";
   if (error.status === 413) {
     [title, advice] = ["The request is too large", "Nothing was changed."];
   } else if (error.status === 401 || error.status === 403) {
-    [title, advice] = [error.status === 401 ? "You are not logged in" : "This is not allowed", "Nothing was changed."];
-  } else if (!isDryRun && isUnanswered(error)) {
+    [title, advice] = [error.status === 401 ? "You are not logged in" : "Permission denied", "Nothing was changed."];
+  } else if (step === "apply" && isUnanswered(error)) {
     [title, advice] = [
       "The change may have taken effect",
-      "No answer confirms or denies it. Check before you repeat it.",
+      "The broker did not confirm the change. Check the result before you try again.",
     ];
-  } else if (!isDryRun && error.report.result) {
-    title = "The change failed, in whole or in part";
+  } else if (step === "apply" && error.report.result) {
+    title = "The change failed, completely or in part";
   }
   return <Notice tone="bad" title={title} text={`${sentence(error.message)}\n${advice}`.trim()} />;
 }
 
-function EqualCommand({ command }: { command: string }) {
-  if (command.length <= LONGEST_COMMAND) return <Command>{command}</Command>;
-  const copy = <CopyButton text={command} label="Copy the command" />;
-  return <Notice tone="info" text="The equal command is too long to show." action={copy} />;
-}
-
-function Details({ outcome: { report, error }, isDryRun }: { outcome: Outcome; isDryRun: boolean }) {
-  const { result, notes, failures, command } = report;
+/** What the person must read: the failures, and the warnings that the broker has for this case. */
+function Problems({ outcome: { report, error }, step }: { outcome: Outcome; step: Step }) {
   return (
     <>
-      {error && <Failure error={error} isDryRun={isDryRun} />}
-      <Notices tone="bad" lines={failures?.filter((line) => !error?.message.includes(line))} />
-      <Notices tone={isDryRun ? "warn" : "info"} lines={notes?.map(sentence)} most={MOST_NOTES} />
-      {!(isDryRun && notes?.length && onlyNames(result)) && <ResultTable result={result} />}
-      {command && <EqualCommand command={command} />}
+      {error && <Failure error={error} step={step} />}
+      <Notices tone="bad" lines={report.failures?.filter((line) => !error?.message.includes(line))} />
+      <Notices tone="warn" lines={report.warnings} most={MOST_NOTES} />
     </>
+  );
+}
+
+function EquivalentCommand({ command }: { command: string }) {
+  if (command.length <= LONGEST_COMMAND) return <Command>{command}</Command>;
+  const copy = <CopyButton text={command} label="Copy the command" />;
+  return <Notice tone="info" text="The equivalent command is too long to show." action={copy} />;
+}
+
+/** Everything else is folded away. */
+function Details({ outcome: { report }, about }: { outcome: Outcome; about?: string }) {
+  const { result, notes = [], warnings = [], command } = report;
+  const lines = notes.filter((note) => !warnings.includes(note));
+  if (about) lines.unshift(about);
+  if (lines.length === 0 && !result && !command) return null;
+  return (
+    <details className="fold">
+      <summary>{command ? "Details and CLI command" : "Details"}</summary>
+      <div>
+        <Notices tone="plain" lines={lines} most={MOST_NOTES} />
+        {!onlyNames(result) && <ResultTable result={result} />}
+        {command && <EquivalentCommand command={command} />}
+      </div>
+    </details>
   );
 }
 
@@ -58,8 +79,9 @@ function Done({ outcome, onClose, children }: { outcome: Outcome; onClose: () =>
     <>
       <div className="dialog-body">
         <Notice tone="good" title="Done" />
-        <Details outcome={outcome} isDryRun={false} />
         {children}
+        <Problems outcome={outcome} step="apply" />
+        <Details outcome={outcome} />
       </div>
       <footer>
         <Button kind="primary" autoFocus onClick={onClose}>
@@ -70,18 +92,45 @@ function Done({ outcome, onClose, children }: { outcome: Outcome; onClose: () =>
   );
 }
 
-function DryRun({ preview, hasPassed, isBusy }: { preview: Outcome | null; hasPassed: boolean; isBusy: boolean }) {
+interface DryRunProps extends Pick<Props<never>, "about" | "caution"> {
+  preview: Outcome;
+  hasPassed: boolean;
+  isBusy: boolean;
+}
+
+function DryRun({ preview, hasPassed, isBusy, about, caution }: DryRunProps) {
   return (
     <section className="preview" aria-label="Dry run" aria-live="polite" aria-busy={isBusy}>
-      <h3>Dry run{hasPassed && <span>Nothing has changed yet</span>}</h3>
-      {preview && <Details outcome={preview} isDryRun />}
-      {!preview && (
-        <p className="muted">
-          {isBusy ? "Asking the broker…" : "Preview shows what would happen, and the equal command."}
-        </p>
-      )}
+      <Problems outcome={preview} step={hasPassed ? "usable" : "preview"} />
+      {hasPassed && caution && <Notice tone="warn" text={caution} />}
+      <Details outcome={preview} about={hasPassed ? about : undefined} />
     </section>
   );
+}
+
+/** The sentence that says what will happen. It stays in view while the form scrolls. */
+function Lead({ answer, about, status }: { answer: ReactNode; about?: string; status: string }) {
+  return (
+    <section className={answer ? "lead answered" : "lead"} aria-label="Summary" aria-live="polite">
+      {answer ? (
+        <p>{typeof answer === "string" ? <Text>{answer}</Text> : answer}</p>
+      ) : (
+        about && (
+          <p>
+            <Text>{about}</Text>
+          </p>
+        )
+      )}
+      <small>{status}</small>
+    </section>
+  );
+}
+
+function statusOf(call: Call | null, preview: Outcome | null, hasPassed: boolean, busy: Step | null): string {
+  if (busy) return busy === "apply" ? "Applying the change…" : "Running a dry run…";
+  if (hasPassed) return "This is a dry run. Nothing has changed yet.";
+  if (preview) return "This change is not possible as entered. The reason is below.";
+  return `${call ? "Select" : "Fill in the form, then select"} Preview to see what will happen.`;
 }
 
 /** Force counts only for the very request that was refused. */
@@ -95,13 +144,18 @@ function useForce(call: Call | null) {
   };
 }
 
-interface Props {
+interface Props<T> {
   title: string;
   /** The name of the button that makes the change. */
   verb: string;
   /** Null while the form is not complete. */
   call: Call | null;
+  /** One sentence that says what will happen, with the numbers from the result of the dry run. */
+  summary: (result: T) => ReactNode;
+  /** A general explanation. It is shown until the dry run has passed, and then folded away. */
   about?: string;
+  /** A warning that applies to this case, in addition to those of the broker. */
+  caution?: string | false;
   /** What the person must type, for a change that cannot be undone. */
   confirm?: string;
   /** The change is of use even if its dry run fails in part. */
@@ -117,10 +171,11 @@ interface Props {
 }
 
 /** Every change goes through this dialog: first its dry run, then the change itself. */
-export function ChangeDialog(props: Props) {
-  const { title, verb, call, about, confirm, allowsFailures, pin, after, onApplied, onDone, children } = props;
+export function ChangeDialog<T>(props: Props<T>) {
+  const { title, verb, call, summary, about, caution, confirm, allowsFailures, children } = props;
+
   const { forced, isForced, setForced } = useForce(call);
-  const { busy, preview, applied, run } = useChange(forced, pin, onApplied);
+  const { busy, preview, applied, run } = useChange(forced, props.pin, props.onApplied);
   const [typed, setTyped] = useState("");
   const firstRun = useRef(run);
   const end = useRef<HTMLDivElement>(null);
@@ -132,29 +187,33 @@ export function ChangeDialog(props: Props) {
   if (applied && !applied.error) {
     const finish = () => {
       closeDialog();
-      onDone?.();
+      props.onDone?.();
     };
     return (
       <Dialog title={title} onClose={finish}>
         <Done outcome={applied} onClose={finish}>
-          {after?.(applied.report.result)}
+          {props.after?.(applied.report.result)}
         </Done>
       </Dialog>
     );
   }
 
   const hasPassed = preview !== null && (!preview.error || Boolean(allowsFailures && preview.report.result));
+  const status = statusOf(call, preview, hasPassed, busy);
   const isAllowed = hasPassed && (confirm === undefined || typed === confirm || typed === visible(confirm));
   return (
     <Dialog title={title} onClose={closeDialog} isBusy={busy === "apply"}>
       <Form onSubmit={() => void run(isAllowed && confirm !== undefined ? "apply" : "preview")}>
+        <Lead answer={hasPassed && summary(preview.report.result as T)} about={about} status={status} />
         <div className="dialog-body">
-          {about && <p className="muted">{about}</p>}
           {children}
-          {applied && <Details outcome={applied} isDryRun={false} />}
-          <DryRun preview={preview} hasPassed={hasPassed} isBusy={busy === "preview"} />
+          {applied && <Problems outcome={applied} step="apply" />}
+          {applied && !preview && <Details outcome={applied} />}
+          {preview && (
+            <DryRun preview={preview} hasPassed={hasPassed} isBusy={busy === "preview"} {...{ about, caution }} />
+          )}
           {(isForced || needsForce(preview)) && (
-            <Check label="Force the change in spite of that" value={isForced} onChange={setForced} />
+            <Check label="Force the change anyway" value={isForced} onChange={setForced} />
           )}
           {confirm !== undefined && (
             <TextField label={`Type ${visible(confirm)} to confirm`} value={typed} onChange={setTyped} />

@@ -8,6 +8,13 @@ type Row = Record<string, unknown>;
 
 const PAGE_SIZE = 8;
 
+const TITLES: Record<string, string> = {
+  into: "Target topic",
+  prior_offset: "Current offset",
+  from: "Current replicas",
+  to: "New replicas",
+};
+
 const isBlank = (value: unknown) =>
   value === null || value === undefined || value === "" || (Array.isArray(value) && value.length === 0);
 const isRows = (value: unknown): value is Row[] => Array.isArray(value) && value.length > 0 && value.every(isObject);
@@ -26,7 +33,7 @@ function Rows({ rows }: { rows: Row[] }) {
   const [offset, setOffset] = useState(0);
   const names = Object.keys(rows[0] ?? {}).filter((name) => rows.some((row) => !isBlank(row[name])));
   const columns = names.map((name): Column<Row> => ({
-    title: words(name),
+    title: TITLES[name] ?? words(name),
     cell: (row) => textOf(row[name]),
     look: name === "message" || name === "reason" ? "prose" : undefined,
   }));
@@ -41,7 +48,7 @@ function Rows({ rows }: { rows: Row[] }) {
 
 const NAMES = ["name", "group", "quota", "resource_type", "resource_name", "topic_id"];
 
-/** The result only repeats what was to be changed. The notes of a dry run say more. */
+/** The result only repeats what was to be changed.  */
 export const onlyNames = (result: unknown) =>
   isRows(result) &&
   result.every((row) => Object.entries(row).every(([name, value]) => NAMES.includes(name) || isBlank(value)));

@@ -26,14 +26,14 @@ function LikelyTopics() {
   const topics = new Map(found.flatMap(({ data }) => data?.items ?? []).map((topic) => [topic.name, topic]));
   const slowest = found.find(({ error }) => error) ?? found.find(({ data }) => !data) ?? found[0] ?? {};
   return (
-    <Panel title="Likely topics" detail="Their names contain dead, dlq or dlt" of={slowest}>
+    <Panel title="Dead-letter topics" detail="Topics whose names contain dead, dlq or dlt" of={slowest}>
       {() =>
         topics.size > 0 ? (
-          <Table label="Likely topics" rows={[...topics.values()]} columns={COLUMNS} />
+          <Table label="Dead-letter topics" rows={[...topics.values()]} columns={COLUMNS} />
         ) : (
-          <Empty icon="letter" title="No topic looks like one for dead letters">
-            Share groups, links, Kafka Connect and Spring put records that they cannot handle into a topic, with the
-            reason in a header. Here you can send them back.
+          <Empty icon="letter" title="No dead-letter topic found">
+            Share groups, links, Kafka Connect and Spring write records that they cannot process to a dead-letter topic,
+            with the error in a header. On this page you can inspect those records and send them back.
           </Empty>
         )
       }
@@ -44,12 +44,12 @@ function LikelyTopics() {
 function OtherTopic() {
   const [name, setName] = useState("");
   return (
-    <Card title="Another topic">
+    <Card title="Open another topic">
       <Form className="query" onSubmit={() => navigate(href(["dead-letters", name]))}>
         <div className="query-line">
           <TopicField label="Topic" value={name} onChange={setName} />
           <Button type="submit" disabled={!name}>
-            Group its records
+            Show dead-letter records
           </Button>
         </div>
       </Form>
@@ -58,7 +58,7 @@ function OtherTopic() {
 }
 
 export function DeadLettersView({ topic }: { topic?: string }) {
-  const summary = "Records that have failed, grouped by their origin and reason.";
+  const summary = "Records that could not be processed, grouped by source topic and error.";
   if (topic)
     return (
       <View title={topic} parent="dead-letters" summary={summary}>

@@ -23,52 +23,30 @@ import { rememberSent, useLastSent } from "./sent";
 interface Props {
   topic: string;
   from?: string;
-  /** The search has seen all records of the span. */
-  isCounted: boolean;
 }
 
 const WHY_BARE =
-  "A share group copies these only with errors.deadletterqueue.copy.record.enable=true. The headers name the topic, partition and offset of each original.";
+  "A share group copies the key and value only if errors.deadletterqueue.copy.record.enable is true. The headers contain the topic, partition and offset of each original record.";
 
-function Amount({ topic, isCounted, groups }: Props & { groups: DeadLetters[] }) {
-  const sent = useLastSent(
-    topic,
-    groups.map(({ filter }) => filter),
-  );
-  const amount = plural(
-    sum(groups, ({ count }) => count),
-    "record",
-  );
+function SendBack({ topic, from, groups }: Props & { groups: DeadLetters[] }) {
+  const filters = groups.map(({ filter }) => filter);
+  const sent = useLastSent(topic, filters);
+  const filter = filters.map((one) => (filters.length > 1 ? `(${one})` : one)).join(" or ");
   return (
-    <>
-      <Notice
-        tone="info"
-        text={`This sends ${isCounted ? "" : "at least "}${amount} back, and those that have come since the search.`}
-      />
-      {sent && (
-        <Notice
-          tone="warn"
-          text={`You have sent ${plural(sent.count, "record")} of this kind back at ${dateTime(sent.time)} UTC. They may be sent again.`}
-        />
-      )}
-    </>
-  );
-}
-
-function sendBack(scope: Props, groups: DeadLetters[]) {
-  const { topic, from } = scope;
-  const filter = groups.map((group) => (groups.length > 1 ? `(${group.filter})` : group.filter)).join(" or ");
-  openDialog(
     <ReplayDialog
       topic={topic}
       origin={groups[0]?.topic ?? ""}
       selection={{ from, filter: filter || undefined }}
+      caution={
+        sent &&
+        `You already sent back ${plural(sent.count, "record")} with this error at ${dateTime(sent.time)} UTC. Sending them again creates duplicates.`
+      }
       onSent={() => rememberSent(topic, groups)}
-    >
-      <Amount {...scope} groups={groups} />
-    </ReplayDialog>,
+    />
   );
 }
+
+const sendBack = (scope: Props, groups: DeadLetters[]) => openDialog(<SendBack {...scope} groups={groups} />);
 
 function Reason({ group, most, ...scope }: Props & { group: DeadLetters; most: number }) {
   const isOpen = useParam("example") === group.filter;
@@ -79,11 +57,11 @@ function Reason({ group, most, ...scope }: Props & { group: DeadLetters; most: n
       <div className="reason">
         <div className="amount">
           <strong>{integer(count)}</strong>
-          <Meter label="Share of the largest group" share={count / most} tone="warn" />
+          <Meter label="Relative to the most frequent error" share={count / most} tone="warn" />
         </div>
         <div>
           <p>
-            <Text>{reason || "No reason is given"}</Text>
+            <Text>{reason || "No error message"}</Text>
           </p>
           <span className="muted">
             {dateTime(first_time)} to {dateTime(last_time)} UTC
@@ -118,7 +96,7 @@ function Reason({ group, most, ...scope }: Props & { group: DeadLetters; most: n
       {group.is_bare && (
         <Notice
           tone="warn"
-          title="These letters have no key and no value, so they cannot be sent back"
+          title="These records have no key and no value, so they cannot be sent back"
           text={WHY_BARE}
         />
       )}
@@ -139,12 +117,12 @@ export function Letters({ topic }: { topic: string }) {
   const [round, setRound] = useState(0);
   const from = since || undefined;
   const scan = useScan(topic, { mode: "dead_letters", from }, round);
-  const scope = { topic, from, isCounted: isComplete(scan) && scan.unscanned.length === 0 };
+  const scope = { topic, from };
   const groups = [...scan.dead_letters].sort((a, b) => b.count - a.count);
   const most = largest(groups, ({ count }) => count) ?? 1;
   const ungrouped = scan.matched - sum(groups, ({ count }) => count);
   const spans = (
-    <Segments label="Span" value={since} onChange={(value) => setParams({ since: value })} choices={SPANS} />
+    <Segments label="Time range" value={since} onChange={(value) => setParams({ since: value })} choices={SPANS} />
   );
   return (
     <>
@@ -153,12 +131,12 @@ export function Letters({ topic }: { topic: string }) {
         {ungrouped > 0 && (
           <Notice
             tone="info"
-            text={`${plural(ungrouped, "record")} in none of the groups below. Choose a shorter span to see more groups.`}
+            text={`The list below leaves out ${plural(ungrouped, "record")}. Choose a shorter time range to see more errors.`}
           />
         )}
         {isComplete(scan) && groups.length === 0 && (
-          <Empty icon="letter" title="No dead letters here">
-            No record of this span says why it has failed.
+          <Empty icon="letter" title="No dead-letter records">
+            No record in this time range has dead-letter headers.
           </Empty>
         )}
       </Card>
@@ -167,17 +145,17 @@ export function Letters({ topic }: { topic: string }) {
         const whole = own.filter(({ is_bare }) => !is_bare);
         const all = whole.length > 1 && (
           <ChangeButton kind="primary" icon="replay" onClick={() => sendBack(scope, whole)}>
-            {whole.length < own.length ? "Send all with records back" : "Send all back"}
+            {whole.length < own.length ? "Send back all that have content" : "Send back all"}
           </ChangeButton>
         );
         return (
           <Card
             key={origin ?? ""}
-            title={origin === null ? "Of unknown origin" : `From ${origin}`}
+            title={origin === null ? "Unknown source topic" : `From ${origin}`}
             detail={`${plural(
               sum(own, ({ count }) => count),
               "record",
-            )}, ${plural(own.length, "reason")}`}
+            )}, ${plural(own.length, "error")}`}
             tools={all}
           >
             <ul className="reasons">

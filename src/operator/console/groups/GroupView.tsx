@@ -15,14 +15,14 @@ import { Panel } from "../ui/Panel";
 import { Meter } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { Tabs, TopicLink, View } from "../ui/View";
+import { DeliveryPanel, InFlight, inFlightColumns, useInFlight } from "./DeliveryPanel";
 import { DeleteGroup, DeleteOffsets, ResetOffsets } from "./dialogs";
 import { DeletedUnread, GroupState } from "./group";
 import { ReasonNotice } from "./reason";
-import { ShareTerms } from "./ShareTerms";
 
 const RECORDS: Series<LagPoint>[] = [{ label: "Now", color: "accent", valueOf: ({ lag }) => lag }];
 const SECONDS: Series<LagPoint>[] = [{ label: "Now", color: "violet", valueOf: ({ lag_seconds }) => lag_seconds }];
-const NO_SAMPLES = "The chart begins when the group has partitions, and their lag is known.";
+const NO_SAMPLES = "The lag of this group has not been measured yet.";
 
 const isShareGroup = (group?: Group) => group?.type === "share";
 
@@ -30,7 +30,7 @@ const isShareGroup = (group?: Group) => group?.type === "share";
 function readersColumn(group: Group): Column<GroupOffset> {
   if (!isShareGroup(group)) {
     const clients = new Map(group.members.map(({ member_id, client_id }) => [member_id, client_id]));
-    return { title: "Client", look: "minor", cell: ({ member_id }) => clients.get(member_id ?? "") ?? UNKNOWN };
+    return { title: "Client ID", look: "minor", cell: ({ member_id }) => clients.get(member_id ?? "") ?? UNKNOWN };
   }
   const assigned = group.members.flatMap(({ assignment }) => assignment);
   return {
@@ -41,17 +41,17 @@ function readersColumn(group: Group): Column<GroupOffset> {
   };
 }
 
-function offsetColumns(group: Group): Column<GroupOffset>[] {
+function offsetColumns(group: Group, inFlight: InFlight): Column<GroupOffset>[] {
   const most = largest(group.offsets, ({ lag }) => lag) ?? 0;
   return [
     { title: "Topic", sort: "topic", by: ({ topic }) => topic, cell: ({ topic }) => <TopicLink topic={topic} /> },
     { title: "Partition", look: "number", cell: ({ partition }) => partition },
     {
-      title: isShareGroup(group) ? "Start offset" : "Committed",
+      title: isShareGroup(group) ? "Start offset" : "Committed offset",
       look: "number minor",
       cell: ({ committed_offset }) => integer(committed_offset),
     },
-    { title: "End", look: "number minor", cell: ({ end_offset }) => integer(end_offset) },
+    { title: "End offset", look: "number minor", cell: ({ end_offset }) => integer(end_offset) },
     {
       title: "Lag",
       look: "number",
@@ -61,11 +61,12 @@ function offsetColumns(group: Group): Column<GroupOffset>[] {
         error ?? (
           <div className="trend">
             <DeletedUnread offsets={deleted_unread} />
-            <Meter label="Share of the largest lag" share={Number(lag) / most} />
+            <Meter label="Relative to the largest lag" share={Number(lag) / most} />
             <span>{integer(lag)}</span>
           </div>
         ),
     },
+    ...(isShareGroup(group) ? inFlightColumns(inFlight) : []),
     readersColumn(group),
   ];
 }
@@ -84,13 +85,13 @@ function assignmentOf({ assignment }: Member): string {
 }
 
 const MEMBER_COLUMNS: Column<Member>[] = [
-  { title: "Client", sort: "client", by: ({ client_id }) => client_id, cell: ({ client_id }) => client_id },
+  { title: "Client ID", sort: "client", by: ({ client_id }) => client_id, cell: ({ client_id }) => client_id },
   { title: "Host", look: "mono", sort: "host", by: ({ host }) => host, cell: ({ host }) => host },
-  { title: "Member", look: "mono minor", cell: ({ member_id, instance_id }) => instance_id ?? member_id },
+  { title: "Member ID", look: "mono minor", cell: ({ member_id, instance_id }) => instance_id ?? member_id },
   { title: "Partitions", look: "prose", cell: assignmentOf },
 ];
 
-function Tables({ described, tab }: { described: Resource<Group>; tab: string }) {
+function Tables({ described, inFlight, tab }: { described: Resource<Group>; inFlight: InFlight; tab: string }) {
   const listing = useListing();
   const isMembers = tab === "members";
   const name = described.data?.group;
@@ -118,18 +119,16 @@ function Tables({ described, tab }: { described: Resource<Group>; tab: string })
             rows={group.members}
             columns={MEMBER_COLUMNS}
             textOf={(one) => `${one.client_id} ${one.host} ${one.member_id}`}
-            empty={<p className="nothing">No consumer is in this group now, so its offsets can be reset.</p>}
+            empty={<p className="nothing">This group has no active members, so you can reset its offsets.</p>}
           />
         ) : (
           <LocalTable
             label="Offsets"
             listing={listing}
             rows={group.offsets}
-            columns={offsetColumns(group)}
+            columns={offsetColumns(group, inFlight)}
             textOf={({ topic }) => topic}
-            empty={
-              <p className="nothing">The group has {isShareGroup(group) ? "no start" : "committed no"} offsets.</p>
-            }
+            empty={<p className="nothing">This group has no {isShareGroup(group) ? "start" : "committed"} offsets.</p>}
           />
         )
       }
@@ -137,10 +136,37 @@ function Tables({ described, tab }: { described: Resource<Group>; tab: string })
   );
 }
 
+const LagCharts = ({ lag }: { lag: Resource<Lag | null> }) => (
+  <div className="halves">
+    <Panel title="Lag in records" of={lag}>
+      {(known) => (
+        <LineChart
+          label="Lag in records over time"
+          samples={known?.history ?? []}
+          series={RECORDS}
+          format={compact}
+          blank={NO_SAMPLES}
+        />
+      )}
+    </Panel>
+    <Panel title="Lag in time" of={lag}>
+      {(known) => (
+        <LineChart
+          label="Lag in seconds over time"
+          samples={known?.history ?? []}
+          series={SECONDS}
+          format={seconds}
+          blank={NO_SAMPLES}
+        />
+      )}
+    </Panel>
+  </div>
+);
+
 const NoSuchGroup = ({ group }: { group: string }) => (
   <View title={group} parent="groups">
-    <Empty icon="groups" title="There is no such group">
-      It may have been deleted, or its offsets have expired. <a href={href(["groups"])}>See all groups</a>.
+    <Empty icon="groups" title="This group does not exist">
+      The group may have been deleted, or its offsets may have expired. <a href={href(["groups"])}>See all groups</a>.
     </Empty>
   </View>
 );
@@ -149,16 +175,28 @@ export function GroupView({ group, tab = "offsets" }: { group: string; tab?: str
   const described = useResource<Group>(pathOf("groups", group));
   const lag = useResource<Lag | null>(pathOf("groups", group, "/lag"));
   const { data } = described;
+  const inFlight = useInFlight(group, isShareGroup(data));
   if (described.error?.status === 404) return <NoSuchGroup group={group} />;
   const summary =
     data &&
-    `${plural(data.members.length, "member")} · ${plural(data.offsets.length, "partition")} · ${data.type} protocol · coordinated by broker ${data.coordinator}`;
+    `${plural(data.members.length, "member")} · ${plural(data.offsets.length, "partition")} · ${isShareGroup(data) ? "share group" : `${data.type} protocol`} · coordinator: broker ${data.coordinator}`;
   const actions = (
     <>
       <ChangeButton kind="primary" icon="replay" onClick={() => openDialog(<ResetOffsets group={group} />)}>
         Reset offsets
       </ChangeButton>
-      <ChangeButton kind="quiet" icon="trash" onClick={() => openDialog(<DeleteGroup group={group} />)}>
+      <ChangeButton
+        kind="quiet"
+        icon="trash"
+        onClick={() =>
+          openDialog(
+            <DeleteGroup
+              group={group}
+              partitions={data?.offsets.filter((one) => one.committed_offset !== null).length}
+            />,
+          )
+        }
+      >
         Delete
       </ChangeButton>
     </>
@@ -174,41 +212,18 @@ export function GroupView({ group, tab = "offsets" }: { group: string; tab?: str
       {Number(data?.total_deleted_unread) > 0 && (
         <Notice
           tone="bad"
-          title={`${integer(data?.total_deleted_unread)} offsets were deleted before this group has read them`}
-          text={`They are no part of its lag. Its consumers go on ${isShareGroup(data) ? "with the oldest record" : "as their auto.offset.reset says"}.`}
+          title={`${integer(data?.total_deleted_unread)} offsets were deleted before this group consumed them`}
+          text={`These offsets do not count as lag. The consumers continue ${isShareGroup(data) ? "from the oldest remaining record" : "according to their auto.offset.reset setting"}.`}
         />
       )}
       {data && data.reason.kind !== "caught_up" && data.reason.kind !== "lost" && <ReasonNotice reason={data.reason} />}
-      {isShareGroup(data) && <ShareTerms group={group} />}
-      <div className="halves">
-        <Panel title="Lag in records" of={lag}>
-          {(known) => (
-            <LineChart
-              label="Lag in records over time"
-              samples={known?.history ?? []}
-              series={RECORDS}
-              format={compact}
-              blank={NO_SAMPLES}
-            />
-          )}
-        </Panel>
-        <Panel title="Lag in time" of={lag}>
-          {(known) => (
-            <LineChart
-              label="Lag in seconds over time"
-              samples={known?.history ?? []}
-              series={SECONDS}
-              format={seconds}
-              blank={NO_SAMPLES}
-            />
-          )}
-        </Panel>
-      </div>
+      {data && isShareGroup(data) && <DeliveryPanel group={data} inFlight={inFlight} />}
+      <LagCharts lag={lag} />
       <Tabs base={["groups", group]} tabs={["offsets", "members", "settings"]} current={tab} />
       {tab === "settings" ? (
         <SettingsPanel path={pathOf("groups", group, "/settings")} owner={group} ownSource="DYNAMIC_GROUP_CONFIG" />
       ) : (
-        <Tables described={described} tab={tab} />
+        <Tables described={described} inFlight={inFlight} tab={tab} />
       )}
     </View>
   );

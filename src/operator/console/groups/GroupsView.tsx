@@ -33,7 +33,7 @@ const COLUMNS: Column<GroupRow>[] = [
     look: "number minor",
     cell: ({ activity }) => seconds(activity?.lag_seconds),
   },
-  { title: "Progress", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
+  { title: "Status", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
 ];
 
 export function GroupsView() {
@@ -59,7 +59,7 @@ export function GroupsView() {
     <p className="nothing">No group is in this state.</p>
   ) : (
     <Empty icon="groups" title="No consumer groups yet" command="tributary consume orders -g readers">
-      A group appears when its first consumer joins. Its lag is then drawn here.
+      A group appears when its first consumer joins. This page then shows its lag.
     </Empty>
   );
   return (

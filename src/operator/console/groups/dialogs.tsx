@@ -1,28 +1,45 @@
 import { useState } from "react";
 import { pathOf } from "../api/client";
+import { DeletedOffset, MovedOffset } from "../api/schema";
 import { href, navigate } from "../app/route";
 import { ChangeDialog } from "../change/ChangeDialog";
 import { TIME_EXAMPLE } from "../records/SearchForm";
-import { withoutCommas } from "../text/format";
+import { plural, sum, withoutCommas } from "../text/format";
 import { Choices, Row, Select, TextField } from "../ui/fields";
 
 type Target = "start" | "end" | "time" | "offset" | "shift";
 
 const TARGETS: Choices<Target> = [
-  ["start", "The start"],
-  ["end", "The end"],
-  ["time", "A time"],
-  ["offset", "An offset"],
-  ["shift", "Some records away"],
+  ["start", "Earliest offset"],
+  ["end", "Latest offset"],
+  ["time", "Timestamp"],
+  ["offset", "Specific offset"],
+  ["shift", "Relative shift"],
 ];
 
-const TOPICS_HINT = "With blanks between them. orders:0,1 names two partitions.";
+const TOPICS_HINT = "Separate topics with spaces. To select partitions, write orders:0,1.";
 
 const INPUTS = {
   time: { label: "Time (UTC)", placeholder: TIME_EXAMPLE, optionOf: (text: string) => ({ to: `@${text}` }) },
   offset: { label: "Offset", placeholder: "100", optionOf: (text: string) => ({ to_offset: withoutCommas(text) }) },
   shift: { label: "Shift by", placeholder: "-10", optionOf: (text: string) => ({ shift_by: withoutCommas(text) }) },
 };
+
+function resetSummary(group: string, moves: MovedOffset[]): string {
+  const shifts = moves.flatMap(({ prior_offset: prior, new_offset: next }) =>
+    prior === null ? [] : [Number(next) - Number(prior)],
+  );
+  const [back, forward] = [sum(shifts, (by) => Math.max(0, -by)), sum(shifts, (by) => Math.max(0, by))];
+  const partitions = plural(moves.length, "partition");
+  if (moves.length === 0) return `No offset of ${group} changes.`;
+  if (shifts.length < moves.length) return `Set the offsets of ${group} in ${partitions}.`;
+  if (back + forward === 0) return `${group} is already at these offsets in ${partitions}.`;
+  const ways = [
+    back > 0 && `back by ${plural(back, "offset")}`,
+    forward > 0 && `forward by ${plural(forward, "offset")}`,
+  ];
+  return `Move ${group} ${ways.filter(Boolean).join(" and ")} in ${partitions}.`;
+}
 
 export function ResetOffsets({ group }: { group: string }) {
   const [target, setTarget] = useState<Target>("start");
@@ -37,16 +54,17 @@ export function ResetOffsets({ group }: { group: string }) {
     <ChangeDialog
       title={`Reset the offsets of ${group}`}
       verb="Reset offsets"
-      about="The group must have no members. Its consumers then go on at the new offsets."
+      summary={(moves: MovedOffset[]) => resetSummary(group, moves)}
+      about="The group must have no active members. When its consumers restart, they continue from the new offsets."
       call={input && !text ? null : { method: "POST", path: pathOf("groups", group, "/seek"), body }}
     >
       <Row>
-        <Select label="Move to" value={target} onChange={setTarget} choices={TARGETS} />
+        <Select label="Reset to" value={target} onChange={setTarget} choices={TARGETS} />
         {input && <TextField label={input.label} placeholder={input.placeholder} value={text} onChange={setText} />}
       </Row>
       <TextField
         label="Topics"
-        placeholder="All that the group has offsets for"
+        placeholder="All topics that the group has offsets for"
         hint={TOPICS_HINT}
         value={topics}
         onChange={setTopics}
@@ -62,14 +80,17 @@ export function DeleteOffsets({ group, isShare }: { group: string; isShare: bool
     <ChangeDialog
       title={`Delete offsets of ${group}`}
       verb="Delete offsets"
-      about={`This ends the lag in topics that the group no longer reads.${isShare ? " A share group must have no members." : ""}`}
+      summary={(offsets: DeletedOffset[]) =>
+        `Delete the offsets of ${group} in ${plural(offsets.length, "partition")}.`
+      }
+      about={`Delete the offsets for topics that the group no longer consumes, so that they do not count as lag.${isShare ? " A share group must have no active members." : ""}`}
       call={
         topics.length > 0 ? { method: "DELETE", path: pathOf("groups", group, "/offsets"), body: { topics } } : null
       }
     >
       <TextField
         label="Topics"
-        hint={isShare ? "With blanks between them." : TOPICS_HINT}
+        hint={isShare ? "Separate topics with spaces." : TOPICS_HINT}
         value={text}
         onChange={setText}
       />
@@ -77,12 +98,14 @@ export function DeleteOffsets({ group, isShare }: { group: string; isShare: bool
   );
 }
 
-export function DeleteGroup({ group }: { group: string }) {
+export function DeleteGroup({ group, partitions }: { group: string; partitions?: number }) {
   return (
     <ChangeDialog
-      title={`Delete ${group}`}
+      title={`Delete group ${group}`}
       verb="Delete group"
-      about="Its offsets are lost."
+      summary={() =>
+        `Delete the group ${group} and its offsets${partitions ? ` in ${plural(partitions, "partition")}` : ""}.`
+      }
       confirm={group}
       call={{ method: "DELETE", path: pathOf("groups", group) }}
       onDone={() => navigate(href(["groups"]))}

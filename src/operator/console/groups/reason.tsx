@@ -1,25 +1,26 @@
 // Why a group is behind. The broker writes the sentence.
 import { LagReason } from "../api/schema";
 import { href } from "../app/route";
+import { UNKNOWN } from "../text/format";
 import { Text } from "../text/Text";
 import { Status, Tone } from "../ui/Badge";
 import { Notice } from "../ui/Notice";
 
 const LOOKS: Record<LagReason["kind"], [title: string, tone: Tone]> = {
-  unknown: ["Not known", "plain"],
+  unknown: ["Unknown", "plain"],
   caught_up: ["Caught up", "good"],
-  keeps_up: ["Keeps up", "good"],
+  keeps_up: ["Keeping up", "good"],
   catching_up: ["Catching up", "info"],
-  steady: ["Stays behind", "warn"],
-  slow: ["Too slow", "warn"],
+  steady: ["Constant lag", "warn"],
+  slow: ["Falling behind", "warn"],
   no_members: ["No members", "warn"],
   rebalancing: ["Rebalancing", "warn"],
-  unread: ["Not read", "warn"],
+  unread: ["Partition not consumed", "warn"],
   no_commits: ["No commits", "warn"],
   stuck: ["Stuck", "bad"],
-  held: ["Held up", "bad"],
+  held: ["Blocked by a transaction", "bad"],
   lost: ["Records lost", "bad"],
-  dead_letters_blocked: ["Dead letters blocked", "bad"],
+  dead_letters_blocked: ["Cannot write dead-letter records", "bad"],
 };
 
 /** A broker of a later version may know more kinds. */
@@ -36,7 +37,7 @@ function Lead({ reason: { kind, place, transactional_id } }: { reason: LagReason
 }
 
 export function ReasonCell({ reason }: { reason?: LagReason | null }) {
-  if (!reason) return null;
+  if (!reason) return <>{UNKNOWN}</>;
   const [title, tone] = lookOf(reason);
   return (
     <div className="why">
@@ -53,7 +54,7 @@ export function ReasonCell({ reason }: { reason?: LagReason | null }) {
 export function ReasonNotice({ reason }: { reason: LagReason }) {
   const [title, tone] = lookOf(reason);
   return (
-    <section aria-label="Why it is behind">
+    <section aria-label="Status of the group">
       <Notice tone={tone} title={title} text={reason.text} action={<Lead reason={reason} />} />
     </section>
   );

@@ -55,14 +55,15 @@ function Flows({ link }: { link: Link }) {
       title: "Mode",
       cell: ({ mode = "mirror" }) => (
         <Badge tone={mode === "mirror" ? "info" : "plain"}>
-          <Text>{capital(mode)}</Text>
+          <Text>{mode === "gather" ? "Aggregation" : capital(mode)}</Text>
         </Badge>
       ),
     },
     {
       title: "Topics",
       look: "mono",
-      cell: ({ topics = [], into = "{topic}" }) => `${[topics].flat().join(", ")} → ${into}`,
+      cell: ({ topics = [], into = "{topic}" }) =>
+        `${[topics].flat().join(", ")}${into === "{topic}" ? "" : ` → ${into}`}`,
     },
     {
       title: "Filter",
@@ -86,6 +87,16 @@ function Flows({ link }: { link: Link }) {
   return flows.length > 0 ? <Table label="Flows" rows={flows} columns={columns} /> : null;
 }
 
+function countMirrors(link: Link): number {
+  const flows = flowsOf(link);
+  const flowOf = (one: LinkPartition) =>
+    flows.length === 1 ? flows[0] : flows.find((flow, index) => (flow.name ?? String(index)) === one.flow);
+  const mirrored = link.partitions.filter(
+    (one) => one.state !== "promoted" && !one.topic.startsWith("_schemas.") && flowOf(one)?.mode !== "gather",
+  );
+  return new Set(mirrored.map(({ topic }) => topic)).size;
+}
+
 function Actions({ link }: { link: Link }) {
   const { name, state, partitions } = link;
   const button = (action: LinkAction, text: string) => (
@@ -107,7 +118,9 @@ function Actions({ link }: { link: Link }) {
       {hasMirrors && state !== "deleted" && button("promote", "Promote")}
       {hasMirrors && button("failover", "Fail over")}
       {state !== "deleted" && (
-        <ChangeButton onClick={() => openDialog(<DeleteLink name={name} />)}>Delete</ChangeButton>
+        <ChangeButton onClick={() => openDialog(<DeleteLink name={name} mirrors={countMirrors(link)} />)}>
+          Delete
+        </ChangeButton>
       )}
     </>
   );
@@ -121,19 +134,25 @@ function Details({ link }: { link: Link }) {
     <>
       {reason && <Notice tone={toneOf(state)} text={sentence(reason)} />}
       {isPromoted(link) && (
-        <Notice tone="info" text="All its mirrors are promoted. It copies only new topics that its flows select." />
+        <Notice
+          tone="info"
+          text="All mirrors of this link have been promoted. The link now copies only new topics that match its flows."
+        />
       )}
       {!isLocal(link) && <AuditNotice audit={link.audit} />}
       {isLocal(link) &&
         isDone(link) &&
         (partitions.some((one) => one.reason) ? (
-          <Notice tone="warn" text="The replay has ended. Its partitions name the offsets that it has not read." />
+          <Notice
+            tone="warn"
+            text="The replay has finished, but could not read some offsets. The partitions below list them."
+          />
         ) : (
-          <Notice tone="good" text="All records are copied. You can delete this link." />
+          <Notice tone="good" text="All records have been copied. You can delete this link." />
         ))}
       <Notices
         tone="warn"
-        title="Topics that are not copied, or not in full"
+        title="Topics that are not copied, or only in part"
         lines={refused_topics.map((one) => `${one.topic}: ${one.reason}`)}
       />
       <Flows link={link} />
@@ -150,7 +169,7 @@ function Details({ link }: { link: Link }) {
         rows={partitions.filter(standsStill).concat(partitions.filter((one) => !standsStill(one)))}
         textOf={(one) => `${one.topic} ${one.source_topic} ${one.state}`}
         columns={partitions.some((one) => one.reason) ? [...PARTITIONS, REASON] : PARTITIONS}
-        empty={<p className="nothing">The link copies no partition now.</p>}
+        empty={<p className="nothing">The link is not copying any partitions.</p>}
       />
     </>
   );
@@ -164,20 +183,20 @@ export function LinkPanel({ name }: { name: string }) {
     anchor.current?.firstElementChild?.scrollIntoView({ block: "nearest" });
   }, []);
   const close = (
-    <a className="button quiet square" href={href(["map"])} aria-label="Close the link">
+    <a className="button quiet square" href={href(["map"])} aria-label="Close the link details">
       <Icon name="close" />
     </a>
   );
   if (name === "@archive" && link.error?.status === 404)
     return (
       <Card title="Restores" tools={close}>
-        <p className="nothing">No restore is running any more.</p>
+        <p className="nothing">No restore is running.</p>
       </Card>
     );
   if (link.data && link.error?.status === 404)
     return (
       <Card title={`Link ${name}`} tools={close}>
-        <p className="nothing">The link is gone.</p>
+        <p className="nothing">This link no longer exists.</p>
       </Card>
     );
   return (

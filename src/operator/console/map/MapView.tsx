@@ -23,8 +23,8 @@ function Figures({ links }: { links: LinkRow[] }) {
   const offsets = largest(links, ({ lag }) => lag) && sum(links, ({ lag }) => lag);
   return (
     <Stats>
-      <Stat label="Links that copy" value={`${running} of ${links.length}`} />
-      <Stat label="Longest lag" value={seconds(isKnown || longest ? longest : null)} />
+      <Stat label="Running links" value={`${running} of ${links.length}`} />
+      <Stat label="Maximum lag" value={seconds(isKnown || longest ? longest : null)} />
       <Stat label="Offsets to copy" value={compact(isKnown ? offsets : null)} />
       <Stat
         label="Stuck partitions"
@@ -58,8 +58,7 @@ function LinkList({ title, prefix, links, ratesOf }: ListProps) {
       title: "State",
       sort: "state",
       by: ({ state }) => state,
-      cell: (link) =>
-        hasCaughtUp(link) ? <Status tone="good">Nothing left</Status> : <LinkState state={link.state} />,
+      cell: (link) => (hasCaughtUp(link) ? <Status tone="good">Finished</Status> : <LinkState state={link.state} />),
     },
     { title: "Source", look: "minor", cell: (link) => (isLocal(link) ? "This cluster" : (link.source[0] ?? UNKNOWN)) },
     { title: "Partitions", look: "number minor", cell: ({ partitions }) => integer(partitions) },
@@ -82,7 +81,7 @@ function LinkList({ title, prefix, links, ratesOf }: ListProps) {
       cell: ({ lag_seconds }) => seconds(lag_seconds),
     },
   ];
-  if (!links.some(isLocal)) columns.push({ title: "Verified", cell: ({ audit }) => <AuditState audit={audit} /> });
+  if (!links.some(isLocal)) columns.push({ title: "Last verified", cell: ({ audit }) => <AuditState audit={audit} /> });
   if (links.some(({ reason }) => reason))
     columns.push({ title: "Reason", look: "prose", cell: ({ reason }) => sentence(reason ?? "") });
   if (links.length === 0) return null;
@@ -105,20 +104,20 @@ export function MapView() {
   const { resource, remote, local, ratesOf } = links;
   const chosen = useParam("link");
   const empty = (
-    <Empty
-      icon="map"
-      title="No other cluster flows into this one"
-      command="tributary link create eu --source eu1:9092 --topic 'orders.*'"
-    >
-      A link copies topics from Tributary or Apache Kafka, with nothing to install at the source. Each link becomes a
-      stream on this map.
+    <Empty icon="map" title="No links yet" command="tributary link create eu --source eu1:9092 --topic 'orders.*'">
+      A link replicates topics from another Tributary or Apache Kafka cluster. You do not need to install anything on
+      the source cluster.
     </Empty>
   );
   return (
-    <View title="Map" summary="The clusters that flow into this one.">
+    <View title="Map" summary="The links that replicate topics from other clusters into this cluster.">
       {remote.length > 0 && <Figures links={remote} />}
       {(remote.length > 0 || !chosen) && (
-        <Panel title="Sources" of={resource} detail={remote.length > 0 && "Choose one to see its flows and partitions"}>
+        <Panel
+          title="Source clusters"
+          of={resource}
+          detail={remote.length > 0 && "Select a link to see its flows and partitions"}
+        >
           {() => (remote.length === 0 ? empty : <River links={links} chosen={chosen} />)}
         </Panel>
       )}

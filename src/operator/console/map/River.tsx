@@ -2,9 +2,9 @@ import { useId } from "react";
 import { useBrokers, useSession } from "../api/cluster";
 import { LinkRow } from "../api/schema";
 import { href } from "../app/route";
-import { stateOf } from "../brokers/parts";
+import { stateNameOf, stateOf } from "../brokers/parts";
 import { Sparkline } from "../charts/Sparkline";
-import { compact, perSecond, seconds, words } from "../text/format";
+import { compact, perSecond, seconds } from "../text/format";
 import { Text } from "../text/Text";
 import { useWidth } from "../ui/hooks";
 import { Box, layOut, Stream } from "./layout";
@@ -67,7 +67,7 @@ function Source({ link, box, rates, isChosen }: { link: LinkRow; box: Box; rates
         <LinkState state={link.state} />
       </div>
       {isIdle ? (
-        <div className="muted">Copies nothing now</div>
+        <div className="muted">Not copying</div>
       ) : (
         <div className="source-figures">
           <b>{perSecond(rates.at(-1))}</b>
@@ -88,11 +88,11 @@ function Centre({ box, rate }: { box: Box; rate?: number }) {
         <Text>{region ?? "This cluster"}</Text>
       </span>
       <strong>{compact(rate)}</strong>
-      <small>records a second</small>
+      <small>records per second</small>
       <div className="lamps">
         {brokers.length <= MOST_LAMPS &&
           brokers.map((one) => (
-            <i key={one.id} data-state={stateOf(one)} title={`Broker ${one.id}: ${words(stateOf(one))}`} />
+            <i key={one.id} data-state={stateOf(one)} title={`Broker ${one.id}: ${stateNameOf(one)}`} />
           ))}
         {brokers.length > MOST_LAMPS && <small>{brokers.length} brokers</small>}
       </div>

@@ -19,9 +19,9 @@ function toneOf(audit: Audit | null): Tone {
 
 function verdictOf(audit: Audit): string {
   const faults = faultsOf(audit).map((kind) =>
-    kind === "unchecked" ? "not all checked" : `${compact(audit[kind])} ${kind}`,
+    kind === "unchecked" ? "partly unchecked" : `${compact(audit[kind])} ${kind === "doubled" ? "duplicated" : kind}`,
   );
-  return faults.join(", ") || "clean";
+  return faults.join(", ") || "passed";
 }
 
 export function AuditState({ audit }: { audit: Audit | null }) {
@@ -34,19 +34,22 @@ export function AuditStat({ links }: { links: LinkRow[] }) {
   const isNever = tones.every((tone) => tone === "plain");
   return (
     <Stat
-      label="Clean when last verified"
-      value={isNever ? "Never verified" : `${integer(clean)} of ${integer(links.length)}`}
+      label="Passed last verification"
+      value={isNever ? "Not run" : `${integer(clean)} of ${integer(links.length)}`}
       tone={tones.includes("bad") ? "bad" : tones.includes("warn") ? "warn" : undefined}
     />
   );
 }
 
 export function AuditNotice({ audit }: { audit: Audit | null }) {
-  if (!audit) return <Notice tone="plain" text="Never verified. Run 'tributary platform verify' to audit this link." />;
+  if (!audit)
+    return (
+      <Notice tone="plain" text="This link has never been verified. To verify it, run 'tributary platform verify'." />
+    );
   const from = audit.from_ms === null ? "the beginning" : dateTime(audit.from_ms);
   const to = audit.to_ms === null ? "the end" : dateTime(audit.to_ms);
   const how = `${audit.deep ? "with" : "without"} --deep, from ${from} to ${to}`;
-  const next = faultsOf(audit).length > 0 ? " 'tributary platform verify' names the offsets." : "";
+  const next = faultsOf(audit).length > 0 ? " Run 'tributary platform verify' to list the offsets." : "";
   return (
     <Notice tone={toneOf(audit)} text={`Verified at ${dateTime(audit.time_ms)} ${how}: ${verdictOf(audit)}.${next}`} />
   );

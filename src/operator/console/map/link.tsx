@@ -62,4 +62,8 @@ const TONES: Record<string, Tone> = {
 
 export const toneOf = (state: string) => TONES[state] ?? "info";
 
-export const LinkState = ({ state }: { state: string }) => <Status tone={toneOf(state)}>{words(state)}</Status>;
+const NAMES: Record<string, string> = { held: "Awaiting recovery", gathering: "Aggregating" };
+
+export const stateName = (state: string) => NAMES[state] ?? words(state);
+
+export const LinkState = ({ state }: { state: string }) => <Status tone={toneOf(state)}>{stateName(state)}</Status>;

@@ -3,7 +3,7 @@ import { useResource } from "../api/resource";
 import { ArchiveFault, Health, LinkRow } from "../api/schema";
 import { href } from "../app/route";
 import { useArchive } from "../archive/status";
-import { toneOf } from "../map/link";
+import { stateName, toneOf } from "../map/link";
 import { useLinks } from "../map/useLinks";
 import { plural, sentence } from "../text/format";
 import { Text } from "../text/Text";
@@ -16,6 +16,7 @@ interface Finding {
   isUnhealthy: boolean;
   text: string;
   topics?: string[];
+  node?: number | null;
 }
 
 const MOST_FINDINGS = 20;
@@ -24,38 +25,41 @@ const MOST_TOPICS = 6;
 const PARTITION_FAULTS = [
   [
     "LEADERLESS",
-    "without a leader: clients can neither read nor write there. Start the brokers that have the replicas.",
+    "without a leader. Clients cannot produce or consume there. Start the brokers that host the replicas.",
   ],
-  ["UNDER-MIN-ISR", "with too few replicas in sync: writes with acks=all fail. Start the missing brokers."],
-  ["UNDER-REPLICATED", "with a replica that is not in sync. Stop no other broker."],
+  ["UNDER-MIN-ISR", "below min.insync.replicas. Writes with acks=all fail there. Start the missing brokers."],
+  ["UNDER-REPLICATED", "under-replicated. Do not stop another broker until the replicas are back in the ISR."],
 ] as const;
 
-function findingsOf(health: Health, failures: string[]): Finding[] {
+function findingsOf(health: Health): Finding[] {
   const findings: Finding[] = [];
   const add = (text: string, topics?: string[]) => findings.push({ isUnhealthy: true, text, topics });
   if (health.controller === null)
-    add("There is no active controller, so no partition gets a new leader. Start the missing controllers.");
+    add("There is no active controller, so partition leaders cannot be elected. Start the missing controllers.");
   for (const [state, text] of PARTITION_FAULTS) {
     const affected = health.partitions.filter((partition) => partition.state === state);
     if (affected.length > 0)
-      add(`${plural(affected.length, "partition")} ${text}`, [...new Set(affected.map(({ topic }) => topic))]);
+      add(`${plural(affected.length, "partition")} ${affected.length === 1 ? "is" : "are"} ${text}`, [
+        ...new Set(affected.map(({ topic }) => topic)),
+      ]);
   }
   for (const { broker, path, state } of health.log_dirs) {
     if (state === "FULL")
-      add(`${path} of broker ${broker} is full: writes to its partitions fail. Free space, or shorten a retention.`);
+      add(
+        `The log directory ${path} on broker ${broker} is full, so writes to its partitions fail. Free disk space or reduce retention.`,
+      );
     if (state === "OFFLINE")
-      add(`${path} of broker ${broker} has failed. Repair or replace the disk, then restart the broker.`);
+      add(
+        `The log directory ${path} on broker ${broker} is offline. Repair or replace the disk, then restart the broker.`,
+      );
   }
   for (const broker of health.failed_coordinators)
-    add(`Broker ${broker} cannot serve its groups or transactions. /readyz on its admin port tells why.`);
-  // The failure of the whole cluster only sums up the rest.
-  failures.filter((line) => !line.startsWith("cluster:")).forEach((line) => add(sentence(line)));
-  for (const { node, severity, text } of health.problems) {
-    findings.push({
-      isUnhealthy: severity === "UNHEALTHY",
-      text: node === null || /^(broker|voter) \d/.test(text) ? sentence(text) : `Node ${node}: ${text}`,
-    });
-  }
+    add(
+      `Broker ${broker} cannot coordinate its consumer groups or transactions. /readyz on its admin port reports the cause.`,
+    );
+  for (const { broker, reason } of health.unresponsive_brokers) add(`Broker ${broker} is unresponsive: ${reason}`);
+  for (const { node, severity, text } of health.problems)
+    findings.push({ isUnhealthy: severity === "UNHEALTHY", text: sentence(text), node });
   return findings;
 }
 
@@ -65,7 +69,7 @@ function ArchiveFinding({ faults }: { faults: ArchiveFault[] }) {
     <li>
       <Badge tone="warn">Warning</Badge>
       <div>
-        <Text>{`The archive is held up: ${faults[0]?.reason ?? ""}`}</Text>
+        <Text>{`Archiving is blocked: ${faults[0]?.reason ?? ""}`}</Text>
         <div className="topics">
           <a href={href(["archive"])}>Open the archive</a>
         </div>
@@ -80,7 +84,7 @@ function LinkFinding({ link: { name, state, reason } }: { link: LinkRow }) {
     <li>
       <Badge tone="warn">Warning</Badge>
       <div>
-        <Text>{`Link ${name} is ${state}: ${reason ?? ""}`}</Text>
+        <Text>{`Link ${name} is ${stateName(state).toLowerCase()}${reason ? `: ${reason}` : "."}`}</Text>
         <div className="topics">
           <a href={href(["map"], { link: name })}>Open the link</a>
         </div>
@@ -95,33 +99,45 @@ function MovesFinding() {
   if (!count) return null;
   return (
     <li>
-      <Badge tone="info">Moving</Badge>
+      <Badge tone="info">Reassigning</Badge>
       <div>
-        {plural(count, "partition")} on the way to other brokers. New replicas are not in sync until their move ends.
+        Reassignment is in progress for {plural(count, "partition")}. New replicas join the ISR when they have caught
+        up.
         <div className="topics">
-          <a href={href(["brokers"])}>Follow the moves</a>
+          <a href={href(["brokers"])}>Show the reassignments</a>
         </div>
       </div>
     </li>
   );
 }
 
-function sentenceOf({ controller, brokers, offline_brokers, partitions, spare_racks }: Health): string {
-  if (controller === null) return "Without a controller, no broker takes over from one that has failed.";
-  const all = brokers === 1 ? "Its broker runs" : `All ${brokers} brokers run`;
-  const running = offline_brokers.length === 0 ? all : `${brokers} of ${brokers + offline_brokers.length} brokers run`;
+function sentenceOf({
+  controller,
+  brokers,
+  offline_brokers,
+  unresponsive_brokers,
+  partitions,
+  spare_racks,
+}: Health): string {
+  if (controller === null) return "Without an active controller, leadership cannot move away from a failed broker.";
+  if (unresponsive_brokers.length > 0)
+    return `${plural(unresponsive_brokers.length, "broker")} did not respond to the health check.`;
+  const all = brokers === 1 ? "The broker is running" : `All ${brokers} brokers are running`;
+  const running =
+    offline_brokers.length === 0 ? all : `${brokers} of ${brokers + offline_brokers.length} brokers are running`;
   const inSync = partitions.length === 0 ? " and every partition is in sync" : "";
   const spare = spare_racks ? ` ${plural(spare_racks, "rack")} can fail without stopping writes.` : "";
   return `${running}${inSync}.${spare}`;
 }
 
-function FindingItem({ finding: { isUnhealthy, text, topics = [] } }: { finding: Finding }) {
+function FindingItem({ finding: { isUnhealthy, text, node = null, topics = [] } }: { finding: Finding }) {
   return (
     <li>
       <Badge tone={isUnhealthy ? "bad" : "warn"}>{isUnhealthy ? "Unhealthy" : "Warning"}</Badge>
       <div>
         <Text>{text}</Text>
         <div className="topics">
+          {node !== null && <span className="muted">Node {node}</span>}
           {topics.slice(0, MOST_TOPICS).map((topic) => (
             <TopicLink key={topic} topic={topic} tab="partitions" />
           ))}
@@ -141,7 +157,7 @@ export function HealthPanel() {
     <section className="card health" aria-label="Health">
       <Loaded of={resource} showsFailures>
         {(health) => {
-          const findings = findingsOf(health, resource.failures ?? []);
+          const findings = findingsOf(health);
           const hasFindings = findings.length + faults.length + stuckLinks.length > 0;
           const tone = resource.error ? "plain" : !health.healthy ? "bad" : hasFindings ? "warn" : "good";
           return (
@@ -165,7 +181,8 @@ export function HealthPanel() {
                   ))}
                   {findings.length > MOST_FINDINGS && (
                     <li className="muted">
-                      {findings.length - MOST_FINDINGS} more; tributary cluster health lists them.
+                      {findings.length - MOST_FINDINGS} more. Run <code>tributary cluster health</code> to list them
+                      all.
                     </li>
                   )}
                   {health.partitions.length > 0 && <MovesFinding />}

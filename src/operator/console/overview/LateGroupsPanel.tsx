@@ -15,7 +15,7 @@ const COLUMNS: Column<GroupRow>[] = [
   { title: "Group", cell: ({ group }) => <NameLink to={href(["groups", group])}>{group}</NameLink> },
   { title: "Lag in records", look: "number", cell: ({ activity }) => integer(activity?.lag) },
   { title: "Lag in time", look: "number", cell: ({ activity }) => seconds(activity?.lag_seconds) },
-  { title: "Progress", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
+  { title: "Status", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
 ];
 
 function useLateGroups(path: string) {
@@ -35,15 +35,17 @@ export function LateGroupsPanel() {
   const { late: empty } = useLateGroups(LATE_WITHOUT_MEMBERS);
   const others = empty.filter(({ group }) => !live.some((one) => one.group === group));
   const late = [...live, ...others].slice(0, MOST_LATE_GROUPS);
-  if (late.length === 0) return null;
+  if (late.length === 0 && !groups.error) return null;
   return (
     <Panel
-      title="Groups that are behind"
+      title="Lagging groups"
       of={groups}
       showsFailures
       tools={<a href={href(["groups"], WORST_FIRST)}>All groups</a>}
     >
-      {() => <Table label="Groups that are behind" columns={COLUMNS} rows={late} rowKey={({ group }) => group} />}
+      {() =>
+        late.length > 0 && <Table label="Lagging groups" columns={COLUMNS} rows={late} rowKey={({ group }) => group} />
+      }
     </Panel>
   );
 }

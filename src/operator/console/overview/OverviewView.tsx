@@ -5,7 +5,7 @@ import { setParams, useParam } from "../app/route";
 import { LineChart, Series } from "../charts/LineChart";
 import { River } from "../map/River";
 import { useLinks } from "../map/useLinks";
-import { bytes, bytesPerSecond, milliseconds, perSecond, plural, sum } from "../text/format";
+import { bytes, bytesPerSecond, exactSum, milliseconds, perSecond, plural } from "../text/format";
 import { Text } from "../text/Text";
 import { Segments } from "../ui/fields";
 import { Panel } from "../ui/Panel";
@@ -42,8 +42,10 @@ function Figures({ activity }: { activity: Resource<Activity> }) {
         trend={samples.map((one) => one.produce_p99_ms)}
       />
       <Stat
-        label="On disk, with replicas"
-        value={bytes(last && sum(activity.data?.brokers ?? [], (one) => one.size_bytes))}
+        label="Size on disk, all replicas"
+        value={bytes(
+          last && !activity.failures?.length ? exactSum(activity.data?.brokers ?? [], (one) => one.size_bytes) : null,
+        )}
       />
     </Stats>
   );
@@ -53,7 +55,11 @@ function Sources() {
   const links = useLinks();
   if (links.remote.length === 0) return null;
   return (
-    <Panel title="Sources" of={links.resource} detail={`${plural(links.remote.length, "link")} into this cluster`}>
+    <Panel
+      title="Source clusters"
+      of={links.resource}
+      detail={`${plural(links.remote.length, "link")} into this cluster`}
+    >
       {() => <River links={links} />}
     </Panel>
   );
@@ -75,7 +81,7 @@ export function OverviewView() {
       summary={<Text>{summary ?? "\u00a0"}</Text>}
       actions={
         <Segments
-          label="Span of the charts"
+          label="Time range of the charts"
           value={minutes}
           onChange={(value) => setParams({ minutes: value })}
           choices={SPANS.map((span) => [span, `${span} min`])}
@@ -95,7 +101,7 @@ export function OverviewView() {
               samples={samples.some((one) => one.bytes_in + one.bytes_out > 0) ? samples : samples.slice(-1)}
               series={THROUGHPUT}
               format={bytesPerSecond}
-              blank="Nobody has written or read in this span."
+              blank="No traffic was measured in this time range."
             />
           )}
         </Panel>
@@ -106,7 +112,7 @@ export function OverviewView() {
               samples={samples}
               series={LATENCY}
               format={milliseconds}
-              blank="Nobody has produced in this span."
+              blank="No produce request was measured in this time range."
             />
           )}
         </Panel>

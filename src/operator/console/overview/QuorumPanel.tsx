@@ -7,7 +7,7 @@ import { Table } from "../ui/Table";
 
 function Role({ node }: { node: QuorumNode }) {
   const voter = useHealth().data?.voters.find(({ id }) => id === node.id);
-  if (node.role === "VOTER" && voter?.working === false) return <Badge tone="bad">Voter, not working</Badge>;
+  if (node.role === "VOTER" && voter?.working === false) return <Badge tone="bad">Voter, not voting</Badge>;
   return <Badge tone={node.role === "LEADER" ? "info" : "plain"}>{words(node.role)}</Badge>;
 }
 
@@ -15,7 +15,7 @@ export function QuorumPanel() {
   const quorum = useQuorum();
   const detail = quorum.data && `${quorum.data.leader === null ? "No leader, epoch" : "Epoch"} ${quorum.data.epoch}`;
   return (
-    <Panel title="Quorum" detail={detail} of={quorum}>
+    <Panel title="Controller quorum" detail={detail} of={quorum}>
       {({ nodes, high_watermark }) => (
         <Table
           label="Nodes of the quorum"
@@ -24,12 +24,16 @@ export function QuorumPanel() {
             { title: "Node", cell: ({ id }) => id },
             { title: "Role", cell: (node) => <Role node={node} /> },
             {
-              title: "Behind",
+              title: "Lag",
               look: "number",
               cell: ({ end_offset }) =>
                 end_offset === null ? UNKNOWN : integer(Math.max(0, Number(high_watermark) - Number(end_offset))),
             },
-            { title: "Silent", look: "number", cell: ({ silent_ms }) => milliseconds(silent_ms) },
+            {
+              title: "Last fetch",
+              look: "number",
+              cell: ({ silent_ms }) => (silent_ms === null ? UNKNOWN : `${milliseconds(silent_ms)} ago`),
+            },
           ]}
         />
       )}

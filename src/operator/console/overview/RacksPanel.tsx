@@ -16,11 +16,11 @@ function BrokerTile({ broker, activity }: { broker: Broker; activity?: Activity 
         <BrokerState broker={broker} />
       </div>
       <div className="spread">
-        <span>Leads</span>
+        <span>Leaders</span>
         {integer(broker.leaders)} of {integer(broker.replicas)}
       </div>
       <div className="spread">
-        <span>In</span>
+        <span>Bytes in</span>
         {bytesPerSecond(load?.bytes_in)}
       </div>
       <div className="spread">
@@ -34,7 +34,12 @@ function BrokerTile({ broker, activity }: { broker: Broker; activity?: Activity 
 export function RacksPanel({ activity }: { activity?: Activity }) {
   const health = useHealth().data;
   const spare = health?.spare_racks ?? null;
-  const detail = spare === null ? undefined : spare > 0 ? `${plural(spare, "rack")} to spare` : "No rack to spare";
+  const detail =
+    spare === null
+      ? undefined
+      : spare > 0
+        ? `Tolerates the loss of ${plural(spare, "rack")}`
+        : "Does not tolerate the loss of a rack";
   return (
     <Panel title="Racks" detail={detail} of={useBrokers()}>
       {(brokers) => (
@@ -42,8 +47,8 @@ export function RacksPanel({ activity }: { activity?: Activity }) {
           {[...new Set(brokers.map(({ rack }) => rack))].sort().map((rack) => (
             <div key={rack ?? ""}>
               <h3>
-                <Text>{rack ?? "Without a rack"}</Text>
-                {rack !== null && health?.lost_racks.includes(rack) && <Badge tone="bad">Lost</Badge>}
+                <Text>{rack ?? "No rack"}</Text>
+                {rack !== null && health?.lost_racks.includes(rack) && <Badge tone="bad">Offline</Badge>}
               </h3>
               {brokers
                 .filter((broker) => broker.rack === rack)

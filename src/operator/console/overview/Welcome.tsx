@@ -18,19 +18,19 @@ export function Welcome({ cluster }: { cluster: Cluster }) {
         ))}
       </svg>
       <h2>Welcome to Tributary</h2>
-      <p>The cluster runs, and has no topic yet. Create one, send it a record, and watch it arrive here.</p>
+      <p>The cluster is running and has no topics yet. Create a topic, produce a record, and see the record here.</p>
       <div className="actions">
         <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<CreateTopic />)}>
           Create your first topic
         </ChangeButton>
         <a className="button" href={href(["map"])}>
           <Icon name="map" />
-          Copy from another cluster
+          Mirror another cluster
         </a>
       </div>
       {broker && (
         <>
-          <p>Or connect any Kafka client. In a terminal:</p>
+          <p>You can also connect any Kafka client, or use the CLI:</p>
           <Command>{`echo hello | tributary produce greetings --allow-auto-topic-creation -X ${broker.host}:${broker.port}`}</Command>
         </>
       )}

@@ -63,9 +63,7 @@ export function ChosenRecord({ topic, id, listed }: { topic: string; id: string;
       ) : (
         <Loaded of={fetched}>
           {() => (
-            <p className="nothing">
-              The brokers have no record at this offset. Retention or compaction may have removed it.
-            </p>
+            <p className="nothing">There is no record at this offset. Retention or compaction may have removed it.</p>
           )}
         </Loaded>
       )}

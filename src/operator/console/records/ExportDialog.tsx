@@ -50,7 +50,7 @@ async function exportFile(
       const count = (name: string) => Number(headers.get(`X-Tributary-${name}`));
       const cursor = headers.get("X-Tributary-Cursor") ?? undefined;
       if (cursor !== undefined && cursor === now.cursor && body.byteLength === 0) {
-        now = { ...now, fault: "The partitions that are left cannot be read now. Go on when they have a leader." };
+        now = { ...now, fault: "The remaining partitions cannot be read right now. Continue when they have a leader." };
         break;
       }
       const part = new Blob([from.csv ? csvRows(body, from.csv) : body]);
@@ -77,7 +77,7 @@ async function exportFile(
 }
 
 const FORMATS: Choices<string> = [
-  ["json", "Lines of JSON"],
+  ["json", "JSON Lines"],
   ["csv", "CSV"],
 ];
 
@@ -86,8 +86,9 @@ function Format({ job, onChange }: { job: Export; onChange: (job: Export) => voi
   return (
     <>
       <p className="muted">
-        Saves every record that this search finds,{" "}
-        {job.csv ? "with the columns of the list" : "whole, as lines of JSON"}. A file has up to {bytes(LARGEST_FILE)}.
+        Exports every record that matches this search,{" "}
+        {job.csv ? "with the columns shown in the list" : "as one JSON object per line"}. Each file holds up to{" "}
+        {bytes(LARGEST_FILE)}.
       </p>
       {job.state === "ready" && (
         <Select
@@ -125,18 +126,18 @@ export function ExportDialog({ topic, options }: { topic: string; options: Searc
           <Notice
             tone="warn"
             title="The export is not complete"
-            text={`Saved so far: ${amount}. Go on for the next file.`}
+            text={`Saved so far: ${amount}. Select Continue to save the next file.`}
           />
         )}
         {state === "done" && (
           <Notice
             tone={unscanned > 0 ? "warn" : "good"}
-            title={unscanned > 0 ? "Done, in part" : "Done"}
-            text={records > 0 ? `Saved ${amount}.` : "No record matches, so there is no file."}
+            title={unscanned > 0 ? "Partly done" : "Done"}
+            text={records > 0 ? `Saved ${amount}.` : "No record matches, so no file was saved."}
           />
         )}
         {unscanned > 0 && (
-          <Notice tone="warn" text={`${integer(unscanned)} offsets could not be read, and are left out.`} />
+          <Notice tone="warn" text={`${integer(unscanned)} offsets could not be read and were skipped.`} />
         )}
         {fault && <Notice tone="bad" text={fault} />}
       </div>
@@ -146,7 +147,7 @@ export function ExportDialog({ topic, options }: { topic: string; options: Searc
         </Button>
         {state !== "done" && (
           <Button kind="primary" onClick={state === "running" ? () => controller.current?.abort() : start}>
-            {{ ready: "Export", running: "Stop", paused: "Go on" }[state]}
+            {{ ready: "Export", running: "Stop", paused: "Continue" }[state]}
           </Button>
         )}
       </footer>

@@ -2,19 +2,19 @@ import { Button } from "../ui/Button";
 import { closeDialog, Dialog, openDialog } from "../ui/Dialog";
 
 const EXAMPLES: [filter: string, finds: string][] = [
-  ["4711 refund", "All these words in the key, the value or a header, ignoring case."],
-  ['"not found" OR timeout', "A phrase, or a word. OR and NOT need capitals."],
+  ["4711 refund", "All of these words occur in the key, the value or a header (case-insensitive)."],
+  ['"not found" OR timeout', "The phrase or the word occurs. Write OR and NOT in uppercase."],
   [
     "order.total > 100 and key = eu-1",
-    "Fields of JSON, Avro or Protobuf, and key, value, partition, offset or timestamp.",
+    "Compares fields of a JSON, Avro or Protobuf value, or key, value, partition, offset or timestamp.",
   ],
-  ["items[0].name contains bolt", "A part of a field, ignoring case."],
-  ['country in ("DE", "FR")', "One of several values."],
-  ['key starts_with "eu-"', "A beginning."],
-  ['value =~ "time(d )?out"', "A regular expression."],
-  ['not header("trace") exists', "A header or field that is missing."],
-  ['json("/a.b/0") == 5', "A field by its JSON Pointer. Links and replays take only this form."],
-  ["sample(100)", "One record in a hundred, always the same ones."],
+  ["items[0].name contains bolt", "The field contains this text (case-insensitive)."],
+  ['country in ("DE", "FR")', "The field has one of these values."],
+  ['key starts_with "eu-"', "The key has this prefix."],
+  ['value =~ "time(d )?out"', "The value matches this regular expression."],
+  ['not header("trace") exists', "The header is missing. This also works for fields."],
+  ['json("/a.b/0") == 5', "Selects a field by its JSON Pointer. Links and replays accept only this form."],
+  ["sample(100)", "Selects about one record in 100, and the same records every time."],
 ];
 
 function FilterHelp() {
@@ -32,8 +32,9 @@ function FilterHelp() {
           ))}
         </dl>
         <p>
-          Join conditions with <code>and</code>, <code>or</code>, <code>not</code> and parentheses. In an open record, a
-          click on the key, a field or a header adds its condition. The arrow keys and Enter do the same.
+          Combine conditions with <code>and</code>, <code>or</code>, <code>not</code> and parentheses. In an open
+          record, click the key, a field or a header to add it to the filter. With the keyboard, use the arrow keys and
+          Enter.
         </p>
       </div>
     </Dialog>

@@ -1,12 +1,12 @@
 import { useEffect, useId, useState } from "react";
 import { asApiError, pathOf } from "../api/client";
-import { Field, KafkaRecord } from "../api/schema";
+import { Field, KafkaRecord, SentRecord } from "../api/schema";
 import { Store } from "../api/store";
 import { ChangeDialog } from "../change/ChangeDialog";
-import { ForgedOrigin } from "../dead_letters/ForgedOrigin";
+import { FORGEABLE_ORIGIN } from "../dead_letters/origin";
 import { useSubjectsLike } from "../schemas/subject";
 import { toBase64 } from "../text/bytes";
-import { bytes } from "../text/format";
+import { bytes, plural } from "../text/format";
 import { TopicField } from "../topics/TopicField";
 import { Button } from "../ui/Button";
 import { Choices, NumberField, numberOf, Row, Select, TextArea, TextField } from "../ui/fields";
@@ -46,8 +46,8 @@ function SchemaChoice({ label, draft, onChange }: DraftProps) {
   return (
     <Row>
       <TextField
-        label={`Subject of the ${label.toLowerCase()}`}
-        hint="Its latest version encodes the JSON."
+        label={`${label} subject`}
+        hint="The JSON is encoded with the latest version of this subject."
         list={id}
         value={subject}
         onChange={(text) => onChange({ ...draft, subject: text })}
@@ -59,8 +59,8 @@ function SchemaChoice({ label, draft, onChange }: DraftProps) {
       </datalist>
       {(message || known.some((one) => one.subject === subject && one.type === "PROTOBUF")) && (
         <TextField
-          label={`Message of the ${label.toLowerCase()}`}
-          placeholder="The first one"
+          label={`${label} message type`}
+          placeholder="First message in the schema"
           value={message}
           onChange={(text) => onChange({ ...draft, message: text })}
         />
@@ -73,7 +73,7 @@ function DraftField({ label, draft, onChange, rows, original, hasRegistry }: Dra
   const { encoding } = draft;
   const choices = [...ENCODINGS];
   if (isKept(original)) choices.unshift(["original", "Original"]);
-  if (hasRegistry) choices.push(["schema", "By schema"]);
+  if (hasRegistry) choices.push(["schema", "Schema"]);
   const field = {
     label,
     value: encoding === "null" || encoding === "original" ? "" : draft.text,
@@ -87,7 +87,7 @@ function DraftField({ label, draft, onChange, rows, original, hasRegistry }: Dra
       <div className="draft">
         {rows ? <TextArea {...field} rows={rows} /> : <TextField {...field} />}
         <Select
-          label={`${label} as`}
+          label={`${label} format`}
           value={encoding}
           choices={choices}
           onChange={(chosen) => onChange({ ...draft, encoding: chosen })}
@@ -118,7 +118,7 @@ function usePart(topic: string, record: KafkaRecord | undefined, name: "key" | "
   useEffect(() => {
     if (!record || !field?.cut) return;
     if (field.size > LARGEST_ORIGINAL)
-      return setWhole({ fault: "It is too large for the console. Replay it from the timeline." });
+      return setWhole({ fault: "The record is too large for the console. Use Replay on the Timeline tab instead." });
     readWhole(topic, record, name).then(
       (buffer) => setWhole({ base64: toBase64(new Uint8Array(buffer)) }),
       (error) => setWhole({ fault: asApiError(error).message }),
@@ -154,7 +154,7 @@ function Headers({ headers, onChange }: { headers: Header[]; onChange: (headers:
         <div className="header-draft" key={index}>
           <TextField label={`Header ${index + 1}`} value={key} onChange={(text) => change(index, { key: text })} />
           <DraftField
-            label={`Content ${index + 1}`}
+            label={`Header value ${index + 1}`}
             draft={value}
             onChange={(draft) => change(index, { value: draft })}
           />
@@ -208,6 +208,13 @@ export function ProduceDialog({ topic, original, backTo }: Props) {
     <ChangeDialog
       title={original ? "Send the record again" : "Produce a record"}
       verb="Send record"
+      summary={(sent: SentRecord) =>
+        `Send 1 record to ${body.partition !== undefined || origin || key.props.draft.encoding !== "null" ? `partition ${sent.partition} of ` : ""}${target}.`
+      }
+      caution={
+        lost > 0 &&
+        `The copy leaves out ${plural(lost, "header")}, because the original has too many headers or very large ones. To keep all headers, use Replay.`
+      }
       onDone={() => produced.set(produced.get() + 1)}
       call={
         target && key.option && value.option
@@ -216,26 +223,25 @@ export function ProduceDialog({ topic, original, backTo }: Props) {
       }
     >
       <Row>
-        <TopicField label="Topic" value={target} onChange={setTarget} />
+        <TopicField
+          label="Topic"
+          hint={target === backTo ? FORGEABLE_ORIGIN : undefined}
+          value={target}
+          onChange={setTarget}
+        />
         <NumberField
           label="Partition"
-          placeholder={origin ? "As the dry run says" : "Chosen by the key"}
+          placeholder={origin ? "Automatic" : "By key"}
           value={partition}
           onChange={setPartition}
         />
       </Row>
-      {target === backTo && <ForgedOrigin />}
+
       <DraftField label="Key" {...key.props} />
       {key.notice}
       <DraftField label="Value" rows={5} {...value.props} />
       {value.notice}
       <Headers headers={headers} onChange={setHeaders} />
-      {lost > 0 && (
-        <Notice
-          tone="warn"
-          text={`${lost} of the original's headers are too large or too many, and are left out. A replay keeps them.`}
-        />
-      )}
     </ChangeDialog>
   );
 }

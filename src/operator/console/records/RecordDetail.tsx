@@ -25,7 +25,7 @@ interface Props {
 type PartProps = Props & { name: "key" | "value" };
 
 const GUESSES = {
-  fields: "The bytes look like Protobuf. These are its fields by their numbers.",
+  fields: "The bytes look like Protobuf. The fields are shown by field number.",
   integer: "The bytes look like an integer.",
 };
 
@@ -39,7 +39,12 @@ function Decoding({ decoded, subject }: { decoded: Decoded; subject: string }) {
   );
   if (error)
     return (
-      <Notice tone="warn" title={`Not decoded by ${name}`} text={`${sentence(error)}\n${guess}`.trim()} action={link} />
+      <Notice
+        tone="warn"
+        title={`Could not decode with ${name}`}
+        text={`${sentence(error)}\n${guess}`.trim()}
+        action={link}
+      />
     );
   return (
     <p className="decoding">
@@ -76,7 +81,7 @@ function Part({ topic, record, name }: PartProps) {
   const { field, fault, download, showAll } = useWhole({ topic, record, name });
   const canExport = useSession().data?.can_export;
   if (!field?.size) {
-    const word = field ? "empty" : name === "value" ? "null, a tombstone" : "null";
+    const word = field ? "empty" : name === "value" ? "null (tombstone)" : "null";
     return (
       <div className="part-head">
         <h3>{capital(name)}</h3>
@@ -97,7 +102,7 @@ function Part({ topic, record, name }: PartProps) {
         <div className="tools">
           {looks.length > 1 && (
             <Segments
-              label={`Form of the ${name}`}
+              label={`Display format of the ${name}`}
               value={look}
               onChange={setChosen}
               choices={looks.map((one) => [one, LOOK_NAMES[one]])}
@@ -111,7 +116,7 @@ function Part({ topic, record, name }: PartProps) {
       {isCut && (
         <Notice
           tone="info"
-          text={`${shown} ${canExport ? "The download has all." : "Downloads are turned off."}`}
+          text={`${shown} ${canExport ? "The download has the complete content." : "Downloads are disabled."}`}
           action={canExport && field.size <= MOST_SHOWN && <Button onClick={showAll}>Show all</Button>}
         />
       )}
@@ -166,7 +171,7 @@ export function RecordDetail({ topic, record }: Props) {
         </div>
         {local && (
           <div>
-            <dt>Your time</dt>
+            <dt>Local time</dt>
             <dd>{local}</dd>
           </div>
         )}

@@ -102,11 +102,12 @@ function NoRecords({ topic, options, scan }: { topic: string; options: Search; s
       </Empty>
     );
   if (!isComplete(scan) || scan.unscanned.length > 0)
-    return <p className="nothing">{scan.isRunning ? "Searching…" : "Nothing was found so far."}</p>;
+    return <p className="nothing">{scan.isRunning ? "Searching…" : "No match so far."}</p>;
   if (options.filter ?? options.from ?? options.to ?? options.offset ?? options.partitions) {
     return (
       <Empty icon="search" title="No record matches">
-        A comparison with a value of another type is false: 5 is not &quot;5&quot;.
+        Check the filter and the options. Types matter in comparisons: the number 5 does not equal the string
+        &quot;5&quot;.
       </Empty>
     );
   }
@@ -117,7 +118,7 @@ function NoRecords({ topic, options, scan }: { topic: string; options: Search; s
   );
   return (
     <Empty icon="topics" title="This topic has no records" action={action}>
-      Any Kafka client can write to it, and so can an operator on this page.
+      Produce records with any Kafka client, or on this page if you have the operate role.
     </Empty>
   );
 }
@@ -159,7 +160,7 @@ export function RecordsPanel({ topic }: { topic: string }) {
           <div className="pager">
             <span>
               {matched > records.length
-                ? `The last ${records.length} of ${integer(matched)} that were found`
+                ? `Showing the last ${records.length} of ${integer(matched)} matches`
                 : `${records.length} shown`}
             </span>
             {!options.tail && !isComplete(scan) && !hasLostItsPlace(scan) && (

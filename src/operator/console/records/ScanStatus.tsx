@@ -1,7 +1,7 @@
 import { ReactNode } from "react";
 import { Unscanned } from "../api/schema";
 import { useParam } from "../app/route";
-import { bytes, integer, plural, sentence } from "../text/format";
+import { bytes, integer, offsetRange, plural, sentence } from "../text/format";
 import { Text } from "../text/Text";
 import { Status } from "../ui/Badge";
 import { Button } from "../ui/Button";
@@ -12,18 +12,22 @@ import { hasLostItsPlace, isComplete } from "./scan";
 import { RunningScan } from "./useScan";
 
 function State({ scan, isTail }: { scan: RunningScan; isTail: boolean }) {
-  if (scan.error) return <Status tone="bad">{scan.isRunning ? "Trying again" : "Failed"}</Status>;
+  if (scan.error) return <Status tone="bad">{scan.isRunning ? "Retrying" : "Failed"}</Status>;
   if (scan.isRunning) return <Status tone="info">{isTail ? "Live" : "Searching"}</Status>;
   if (isTail) return <Status>Paused</Status>;
   if (isComplete(scan))
-    return scan.unscanned.length > 0 ? <Status tone="warn">Done, in part</Status> : <Status tone="good">Done</Status>;
-  if (scan.stopped === "error") return <Status tone="warn">The rest cannot be read now</Status>;
-  return <Status>{scan.stopped === "limit" ? "Page is full" : "Stopped"}</Status>;
+    return scan.unscanned.length > 0 ? <Status tone="warn">Partly done</Status> : <Status tone="good">Done</Status>;
+  if (scan.stopped === "error") return <Status tone="warn">Some partitions are unavailable</Status>;
+  return <Status>{scan.stopped === "limit" ? "More available" : "Stopped"}</Status>;
 }
 
 function lineOf({ partition, start_offset, end_offset, reason }: Unscanned): string {
-  const isKnown = Number(start_offset ?? -1) >= 0 && Number(end_offset ?? -1) > Number(start_offset);
-  return `Partition ${partition}${isKnown ? `, offsets from ${integer(start_offset)} and before ${integer(end_offset)}` : ""}: ${reason}`;
+  const isKnown =
+    start_offset !== null &&
+    end_offset !== null &&
+    Number(start_offset) >= 0 &&
+    Number(end_offset) > Number(start_offset);
+  return `Partition ${partition}${isKnown ? `, ${offsetRange(start_offset, end_offset)}` : ""}: ${reason}`;
 }
 
 /** How far a search is, why it has stopped, and what it has not seen. */
@@ -44,7 +48,7 @@ export function ScanStatus({
   if (remaining > 0) facts.push(`${integer(scan.remaining)} left`);
   if (uncounted > 0) facts.push(`${plural(uncounted, "partition")} not counted`);
   if (unparsable > 0) facts.push(`${integer(unparsable)} unreadable`);
-  if (skipped > 0) facts.push(`${plural(skipped, "offset")} skipped to stay live`);
+  if (skipped > 0) facts.push(`${plural(skipped, "offset")} skipped to keep up`);
   return (
     <>
       <div className="scan" role="group" aria-label="Progress of the search">
@@ -54,7 +58,7 @@ export function ScanStatus({
         <span className="muted">{facts.join(" · ")}</span>
         {scan.filter && scan.filter !== typed && (
           <span className="muted">
-            Read as{" "}
+            Interpreted as{" "}
             <code>
               <Text>{scan.filter}</Text>
             </code>
@@ -67,7 +71,7 @@ export function ScanStatus({
           <Age of={scan} />
           {(isTail || !isComplete(scan)) && (
             <Button kind="quiet" icon={isRunning ? "pause" : "play"} onClick={isRunning ? scan.stop : scan.start}>
-              {isRunning ? "Stop" : hasLostItsPlace(scan) ? "Search again" : "Go on"}
+              {isRunning ? "Stop" : hasLostItsPlace(scan) ? "Search again" : "Continue"}
             </Button>
           )}
           {children}
@@ -77,8 +81,8 @@ export function ScanStatus({
       {unparsable > 0 && (
         <Notice
           tone="warn"
-          title={`The filter could not read ${plural(unparsable, "record")}, which may match`}
-          text={sentence(`for example, ${scan.unparsable_example}`)}
+          title={`The filter could not read ${plural(unparsable, "record")}, so matches may be missing`}
+          text={`For example, ${scan.unparsable_example}`}
         />
       )}
       <Notices tone="warn" title="Not scanned" lines={scan.unscanned.map(lineOf)} />

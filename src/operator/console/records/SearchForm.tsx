@@ -57,7 +57,7 @@ function FilterBox({ value, onChange }: FilterProps) {
       <input
         className="mono"
         aria-label="Filter"
-        placeholder="Words, or a condition such as price > 100"
+        placeholder="Words, or price > 100"
         spellCheck={false}
         autoComplete="off"
         autoCapitalize="off"
@@ -70,7 +70,7 @@ function FilterBox({ value, onChange }: FilterProps) {
 
 function Recipes({ value, onChange }: FilterProps) {
   return (
-    <div className="recipes" role="group" aria-label="Examples of filters">
+    <div className="recipes" role="group" aria-label="Example filters">
       {RECIPES.map((recipe) => (
         <button key={recipe} type="button" onClick={() => onChange(value ? `${value} and ${recipe}` : recipe)}>
           {recipe}
@@ -104,7 +104,7 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
 
   function search(newOrder = order) {
     const isValid = /^[\d\s,]*$/.test(partitions);
-    setFault(isValid ? "" : "Partitions are numbers with commas between them, such as 0, 3.");
+    setFault(isValid ? "" : "Enter partition numbers separated by commas, such as 0, 3.");
     if (!isValid) return;
     const chosen = { filter, partitions, offset: withoutCommas(offset), from, to };
     setParams({ ...chosen, order: newOrder === "newest" ? null : newOrder, record: null });
@@ -127,7 +127,7 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
           <div className="fields">
             <TextField label="Partitions" placeholder="All" value={partitions} onChange={setPartitions} />
             <TextField
-              label="Begin at offset"
+              label="Start at offset"
               inputMode="numeric"
               disabled={order === "live"}
               value={offset}
@@ -145,7 +145,7 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
           </div>
           <div className="query-line">
             <Check
-              label="Only committed records"
+              label="Committed records only"
               value={isCommitted}
               onChange={(checked) => setParams({ uncommitted: !checked })}
             />

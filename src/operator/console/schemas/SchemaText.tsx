@@ -20,7 +20,7 @@ const REFERENCES: Column<SchemaVersion["references"][number]>[] = [
 export function SchemaText({ version: { type, schema, references } }: { version: SchemaVersion }) {
   return (
     <>
-      <pre className="block schema" tabIndex={0} role="group" aria-label="Text of the schema">
+      <pre className="block schema" tabIndex={0} role="group" aria-label="Schema text">
         {type !== "PROTOBUF" && schema.length <= LONGEST_COLOURED ? (
           <Json text={schema} />
         ) : (

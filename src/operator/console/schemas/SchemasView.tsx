@@ -28,15 +28,15 @@ const COLUMNS: Column<SubjectRow>[] = [
   },
   { title: "Type", cell: ({ type }) => typeName(type) },
   { title: "Latest version", look: "number", cell: ({ version }) => version ?? UNKNOWN },
-  { title: "Id", look: "number minor", cell: ({ id }) => id ?? UNKNOWN },
+  { title: "Schema ID", look: "number minor", cell: ({ id }) => id ?? UNKNOWN },
 ];
 
 const NoRegistry = () => (
-  <View title="Schemas" summary="No registry">
+  <View title="Schemas" summary="The schema registry is disabled.">
     <section className="card" aria-label="Subjects">
       <Empty icon="schemas" title="This cluster has no schema registry" command="schema.registry.listen: 0.0.0.0:8081">
-        Give each broker this setting, and restart it. Serializers then register their schemas there, and records appear
-        decoded.
+        Add this setting to the configuration file of each broker, then restart the brokers. Serializers can then
+        register schemas, and the console decodes records.
       </Empty>
     </section>
   </View>
@@ -61,10 +61,11 @@ export function SchemasView() {
   const empty = (
     <Empty
       icon="schemas"
-      title="No schemas that you may see"
+      title="No subjects that you have permission to see"
       command="tributary schema register orders-value order.avsc"
     >
-      A serializer registers its schema with its first record. You can also register one here, or in a terminal.
+      A serializer registers its schema when it produces its first record. You can also register a schema on this page
+      or with the CLI.
     </Empty>
   );
   return (

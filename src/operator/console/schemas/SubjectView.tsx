@@ -31,7 +31,7 @@ function Version({ subject: { subject, versions }, shown }: { subject: Subject; 
     <>
       {before && others.length > 0 && (
         <Segments
-          label="Form of the version"
+          label="Display of the version"
           value={from ? "changes" : "schema"}
           onChange={(form) => setParams({ from: form === "changes" ? before : null })}
           choices={[
@@ -50,7 +50,7 @@ function Version({ subject: { subject, versions }, shown }: { subject: Subject; 
     </>
   );
   return (
-    <Card title={`Version ${shown.version}`} detail={`${typeName(shown.type)} · id ${shown.id}`} tools={tools}>
+    <Card title={`Version ${shown.version}`} detail={`${typeName(shown.type)} · ID ${shown.id}`} tools={tools}>
       {from && others.length > 0 ? (
         <>
           <div className="compared">
@@ -83,7 +83,7 @@ function Versions({ of, shown }: { of: Resource<Subject>; shown?: SchemaVersion 
                 href={hrefWith({ version, from: isComparing ? "before" : null })}
                 aria-current={version === shown?.version ? "page" : undefined}
               >
-                Version {version} {deleted && <Badge>Deleted</Badge>} <span className="detail">id {id}</span>
+                Version {version} {deleted && <Badge>Deleted</Badge>} <span className="detail">ID {id}</span>
               </a>
             ))}
           </nav>
@@ -124,8 +124,8 @@ export function SubjectView({ subject }: { subject: string }) {
   if (error?.status === 404) {
     return (
       <View title={subject} parent="schemas">
-        <Empty icon="schemas" title="There is no such subject">
-          <a href={href(["schemas"], { q: subject, deleted: true })}>Look among the deleted ones</a>.
+        <Empty icon="schemas" title="This subject does not exist">
+          <a href={href(["schemas"], { q: subject, deleted: true })}>Search the deleted subjects</a>.
         </Empty>
       </View>
     );
@@ -145,7 +145,7 @@ export function SubjectView({ subject }: { subject: string }) {
         {data && shown && <Version subject={data} shown={shown} />}
         {data && !shown && (
           <Empty icon="schemas" title="This version is not in the list">
-            It may have been deleted. The list has the last 200 versions.
+            The version may have been deleted. The list shows only the latest 200 versions.
           </Empty>
         )}
       </div>

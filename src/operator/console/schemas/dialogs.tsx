@@ -1,14 +1,21 @@
 import { useState } from "react";
 import { pathOf } from "../api/client";
-import { SchemaReference, SchemaVersion, Subject, SubjectSetting } from "../api/schema";
+import {
+  DeletedSchemas,
+  RegisteredSchema,
+  SchemaReference,
+  SchemaVersion,
+  Subject,
+  SubjectSetting,
+} from "../api/schema";
 import { href, navigate } from "../app/route";
 import { ChangeDialog } from "../change/ChangeDialog";
-import { capital } from "../text/format";
+import { capital, plural } from "../text/format";
 import { Button } from "../ui/Button";
 import { Check, Choices, NumberField, Row, Select, TextArea, TextField } from "../ui/fields";
 
 const TYPES: Choices<string> = [
-  ["", "As the text shows"],
+  ["", "Detect automatically"],
   ["AVRO", "Avro"],
   ["PROTOBUF", "Protobuf"],
   ["JSON", "JSON Schema"],
@@ -26,7 +33,7 @@ function References({ all, onChange }: { all: SchemaReference[]; onChange: (all:
         <div className="header-draft" key={index}>
           <TextField
             label={`Reference ${index + 1}`}
-            placeholder="Its name or path"
+            placeholder="Name or import path"
             value={name}
             onChange={(text) => change(index, { name: text })}
           />
@@ -37,7 +44,7 @@ function References({ all, onChange }: { all: SchemaReference[]; onChange: (all:
           />
           <NumberField
             label={`Version ${index + 1}`}
-            placeholder="The latest"
+            placeholder="Latest"
             value={version === LATEST ? "" : String(version)}
             onChange={(text) => change(index, { version: text ? Number(text) : LATEST })}
           />
@@ -68,9 +75,14 @@ export function RegisterSchema({ latest }: { latest?: SchemaVersion }) {
   const body = { schema, type: type || undefined, references };
   return (
     <ChangeDialog
-      title={latest ? `A new version of ${subject}` : "Register a schema"}
+      title={latest ? `New version of ${subject}` : "Register a schema"}
       verb="Register"
-      about="The preview checks whether the schema is valid, and compatible with the subject's versions."
+      summary={(registered: RegisteredSchema) =>
+        registered.new
+          ? `Register a new version of ${subject}.`
+          : `${subject} already has this schema${registered.version ? ` as version ${registered.version}` : ""}, so nothing changes.`
+      }
+      about="The dry run checks that the schema is valid and compatible with the existing versions."
       call={
         subject && schema && isChanged ? { method: "POST", path: pathOf("subjects", subject, "/versions"), body } : null
       }
@@ -81,7 +93,7 @@ export function RegisterSchema({ latest }: { latest?: SchemaVersion }) {
           <TextField
             label="Subject"
             placeholder="orders-value"
-            hint="TOPIC-value or TOPIC-key, as serializers name it."
+            hint="By default, serializers use TOPIC-value and TOPIC-key."
             value={subject}
             onChange={setSubject}
           />
@@ -100,10 +112,12 @@ export function DeleteSchemas({ subject, version }: { subject: string; version?:
     <ChangeDialog
       title={version ? `Delete version ${version.version} of ${subject}` : `Delete ${subject}`}
       verb={version ? "Delete version" : "Delete subject"}
-      about={
-        permanent
-          ? "Records with these schemas can no longer be decoded, unless another subject has them."
-          : "The ids stay, so records with these schemas can still be decoded."
+      summary={({ versions }: DeletedSchemas) =>
+        `${permanent ? "Permanently delete" : "Soft-delete"} ${version ? `version ${version.version}` : plural(versions.length, "version")} of ${subject}.`
+      }
+      caution={
+        permanent &&
+        "Records written with these schemas can no longer be decoded, unless another subject has the same schemas."
       }
       confirm={permanent ? subject : undefined}
       call={{
@@ -129,13 +143,16 @@ function SetSubjectSetting({ subject, name, now, meanings }: SettingProps) {
   const first = now.inherited ? "" : now.value;
   const [value, setValue] = useState(first);
   const choices: Choices<string> = [
-    ["", "The registry's default"],
+    ["", "Registry default"],
     ...Object.keys(meanings).map((one): [string, string] => [one, one]),
   ];
   return (
     <ChangeDialog
       title={`Change the ${name} of ${subject}`}
       verb={`Change ${name}`}
+      summary={(next: SubjectSetting) =>
+        `Change the ${name} of ${subject} from ${now.value} to ${next.value}${next.inherited ? " (the registry default)" : ""}.`
+      }
       call={
         value === first
           ? null
@@ -148,18 +165,18 @@ function SetSubjectSetting({ subject, name, now, meanings }: SettingProps) {
 }
 
 const LEVELS = {
-  BACKWARD: "A new version reads the records of the latest one. Upgrade consumers first.",
-  BACKWARD_TRANSITIVE: "A new version reads the records of all versions.",
-  FORWARD: "The latest version reads the records of a new one. Upgrade producers first.",
-  FORWARD_TRANSITIVE: "All versions read the records of a new one.",
-  FULL: "A new version and the latest one read each other's records.",
-  FULL_TRANSITIVE: "All versions read each other's records.",
-  NONE: "Nothing is checked.",
+  BACKWARD: "The new schema can read records written with the latest version. Upgrade consumers first.",
+  BACKWARD_TRANSITIVE: "The new schema can read records written with any earlier version.",
+  FORWARD: "The latest version can read records written with the new schema. Upgrade producers first.",
+  FORWARD_TRANSITIVE: "Every earlier version can read records written with the new schema.",
+  FULL: "The new schema and the latest version can read each other's records.",
+  FULL_TRANSITIVE: "The new schema and every earlier version can read each other's records.",
+  NONE: "Compatibility is not checked.",
 };
 
 const MODES = {
   READWRITE: "Clients can register and delete versions.",
-  READONLY: "Nobody can register or delete versions.",
+  READONLY: "Versions cannot be registered or deleted.",
 };
 
 export const SetCompatibility = ({ subject: { subject, compatibility } }: { subject: Subject }) => (

@@ -25,7 +25,7 @@ const SOURCES: Record<string, string> = {
   DYNAMIC_GROUP_CONFIG: "This group",
   DYNAMIC_BROKER_CONFIG: "This broker",
   DYNAMIC_DEFAULT_BROKER_CONFIG: "All brokers",
-  STATIC_BROKER_CONFIG: "Broker's file",
+  STATIC_BROKER_CONFIG: "Configuration file",
   DEFAULT_CONFIG: "Default",
 };
 
@@ -37,7 +37,7 @@ function glossOf(name: string, value: string): string | undefined {
 }
 
 function hintOf(name: string, setting?: DescribedSetting): string | undefined {
-  if (setting?.choices?.length) return `With commas between them: ${setting.choices.join(", ")}`;
+  if (setting?.choices?.length) return `Comma-separated list of: ${setting.choices.join(", ")}`;
   if (name.endsWith(".ms")) return "Milliseconds, or with a unit: 30s, 12h, 7d";
   if (name.endsWith(".bytes")) return "Bytes, or with a unit: 500MB, 10GiB";
   return setting?.unit ? `In ${setting.unit}` : undefined;
@@ -53,14 +53,22 @@ function About({ setting }: { setting?: DescribedSetting }) {
   );
 }
 
+function setSummary(owner: string, name: string, value: string, old?: DescribedSetting): string {
+  if (old?.sensitive) return `Change ${name} for ${owner}.`;
+  const shown = (text: string) => (glossOf(name, text) ? `${text} (${glossOf(name, text)})` : text || "an empty value");
+  if (!old?.value) return `Set ${name} to ${shown(value)} for ${owner}.`;
+  return `Change ${name} for ${owner} from ${shown(old.value)} to ${shown(value)}.`;
+}
+
 function SetSetting({ target, setting }: { target: Target; setting?: DescribedSetting }) {
   const [name, setName] = useState(setting?.name ?? "");
   const [value, setValue] = useState(setting?.value ?? "");
   const isNew = name !== "" && (setting ? value !== (setting.value ?? "") : true);
   return (
     <ChangeDialog
-      title={`Change a setting of ${target.owner}`}
+      title={`Change a setting for ${target.owner}`}
       verb="Change setting"
+      summary={() => setSummary(target.owner, name, value, setting)}
       call={isNew ? { method: "PATCH", path: target.path, body: { set: [`${name}=${value}`] } } : null}
     >
       {!setting && <TextField label="Name" value={name} onChange={setName} />}
@@ -88,9 +96,9 @@ function SetSetting({ target, setting }: { target: Target; setting?: DescribedSe
 function ResetSetting({ target: { path, owner }, name }: { target: Target; name: string }) {
   return (
     <ChangeDialog
-      title={`Reset ${name} of ${owner}`}
+      title={`Reset ${name} for ${owner}`}
       verb="Reset setting"
-      about="The default counts again."
+      summary={() => `Remove the override of ${name} for ${owner}, so that the default applies again.`}
       call={{ method: "PATCH", path, body: { unset: [name] } }}
     />
   );
@@ -131,9 +139,22 @@ function columnsOf(target: Target): Column<DescribedSetting>[] {
     </>
   );
   return [
-    { title: "Name", look: "mono", sort: "name", by: ({ name }) => name, cell: ({ name }) => name },
+    {
+      title: "Name",
+      look: "prose",
+      sort: "name",
+      by: ({ name }) => name,
+      cell: (setting) => (
+        <>
+          <code className="name">
+            <Text>{setting.name}</Text>
+          </code>
+          <About setting={setting} />
+        </>
+      ),
+    },
     { title: "Value", look: "prose", cell: (setting) => <Value setting={setting} /> },
-    { title: "Description", look: "prose", cell: (setting) => <About setting={setting} /> },
+
     {
       title: "Source",
       look: "minor",
@@ -181,7 +202,7 @@ export function SettingsPanel(target: Target) {
           rows={settings
             .filter((one) => !onlyChanged || one.source !== "DEFAULT_CONFIG")
             .sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name))}
-          empty={<p className="nothing">Every setting has its default.</p>}
+          empty={<p className="nothing">All settings have their default values.</p>}
         />
       )}
     </Panel>

@@ -35,16 +35,20 @@ export const seconds = orUnknown((value: number) => (value === 0 ? "0 s" : milli
 
 export const plural = (count: Int, noun: string) => `${integer(count)} ${noun}${count === 1 ? "" : "s"}`;
 
+/** `end` is exclusive in the API, and inclusive in the text. */
+export function offsetRange(start: Int, end: Int): string {
+  const last = String(BigInt(end) - BigInt(1));
+  return last === String(start) ? `offset ${integer(start)}` : `offsets ${integer(start)} to ${integer(last)}`;
+}
+
 export const capital = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
-const COMMON_START =
-  /^(an?|all|brokers?|cannot|each|expected|it|link|no|nodes?|only|other|partitions?|the|there|these|this|topics?|unknown|voters?|waiting|warning:) /;
+/** The broker's messages begin in lower case. A name with punctuation in or after it, such as retention.ms, keeps its case. */
+export const sentence = (text: string) => text.replace(/^[a-z]+ /, capital);
 
-/** A message of the broker may begin with the name of a topic, user or setting, which must keep its case. */
-export const sentence = (text: string) => (COMMON_START.test(text) ? capital(text) : text);
-
-/** UNDER-MIN-ISR and prior_offset become "Under min isr" and "Prior offset". */
-export const words = (name: string) => capital(name.toLowerCase().replace(/[_-]/g, " "));
+/** UNDER-MIN-ISR and producer_id become "Under min ISR" and "Producer ID". */
+export const words = (name: string) =>
+  capital(name.toLowerCase().replace(/[_-]/g, " ")).replace(/\b(id|isr)\b/gi, (word) => word.toUpperCase());
 
 /** Offsets are shown as 1,201, and people paste them. */
 export const withoutCommas = (text: string) => text.trim().replace(/,(?=\d{3}(,|$))/g, "");
@@ -53,6 +57,10 @@ export const splitList = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 
 export const sum = <T>(items: T[], valueOf: (item: T) => Maybe<Int>) =>
   items.reduce((total, item) => total + Number(valueOf(item) ?? 0), 0);
+
+/** Null unless every item has a value, so that a part is not taken for the whole. */
+export const exactSum = <T>(items: T[], valueOf: (item: T) => Maybe<Int>) =>
+  items.some((item) => (valueOf(item) ?? null) === null) ? null : sum(items, valueOf);
 
 /** Null if no item has a value. */
 export function largest<T>(items: T[], valueOf: (item: T) => Maybe<Int>): number | null {

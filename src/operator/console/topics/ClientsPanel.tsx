@@ -30,12 +30,12 @@ const GROUPS: Column<TopicConsumer>[] = [
     by: (one) => one.lag_seconds,
     cell: (one) => seconds(one.lag_seconds),
   },
-  { title: "Progress of the group", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
+  { title: "Status of the group", look: "prose", cell: ({ reason }) => <ReasonCell reason={reason} /> },
 ];
 
 const PRODUCERS: Column<TopicProducer>[] = [
   {
-    title: "Client",
+    title: "Client ID",
     look: "prose",
     sort: "client",
     by: (one) => one.client_id,
@@ -68,7 +68,7 @@ const PRODUCERS: Column<TopicProducer>[] = [
 
 const METRICS: Column<ClientMetric>[] = [
   {
-    title: "Client",
+    title: "Client ID",
     look: "prose",
     sort: "client",
     by: (one) => one.client_id,
@@ -94,15 +94,15 @@ const METRICS: Column<ClientMetric>[] = [
     by: ({ value }) => value,
     cell: ({ value }) => (Math.abs(value) >= 1000 ? integer(Math.round(value)) : String(Number(value.toPrecision(4)))),
   },
-  { title: "Pushed", look: "number minor", cell: ({ age_ms }) => ago(age_ms) },
+  { title: "Reported", look: "number minor", cell: ({ age_ms }) => ago(age_ms) },
 ];
 
 function MetricsPanel({ clients }: { clients: Resource<TopicClients> }) {
   const pushed = useListing("metrics-");
   return (
     <Panel
-      title="Metrics of clients"
-      detail="As they report them"
+      title="Client metrics"
+      detail="Reported by the clients (KIP-714)"
       of={clients}
       tools={<SearchBox label="Search metrics" listing={pushed} />}
     >
@@ -110,7 +110,7 @@ function MetricsPanel({ clients }: { clients: Resource<TopicClients> }) {
         <>
           <Notices tone="info" lines={clients.notes} />
           <LocalTable
-            label="Metrics of clients"
+            label="Client metrics"
             listing={pushed}
             rows={metrics}
             columns={METRICS}
@@ -118,7 +118,7 @@ function MetricsPanel({ clients }: { clients: Resource<TopicClients> }) {
             empty={
               <p className="nothing">
                 No client of this topic reports metrics. Add a subscription with <code>kafka-client-metrics.sh</code>,
-                and then start the clients.
+                then start the clients.
               </p>
             }
           />
@@ -134,7 +134,7 @@ export function ClientsPanel({ topic }: { topic: string }) {
   const isWhole = !clients.failures?.length;
   return (
     <>
-      <Panel title="Consumer groups" detail="With their lag in this topic" of={clients}>
+      <Panel title="Consumer groups" detail="Lag is shown for this topic only" of={clients}>
         {({ groups }) => (
           <LocalTable
             label="Consumer groups"
@@ -143,14 +143,16 @@ export function ClientsPanel({ topic }: { topic: string }) {
             rowKey={({ group }) => group}
             columns={GROUPS}
             empty={
-              <p className="nothing">No group is known to read this topic. Consumers without a group are not listed.</p>
+              <p className="nothing">
+                No group is known to consume this topic. Consumers without a group are not listed.
+              </p>
             }
           />
         )}
       </Panel>
       <Panel
         title="Producers"
-        detail="Of the last 15 minutes"
+        detail="Active in the last 15 minutes"
         of={clients}
         showsFailures
         tools={<SearchBox label="Search producers" listing={writers} />}
@@ -164,8 +166,10 @@ export function ClientsPanel({ topic }: { topic: string }) {
             textOf={({ client_id, principal, host }) => `${client_id} ${principal} ${host}`}
             empty={
               <p className="nothing">
-                {isWhole ? "No client has written to this topic lately." : "The producers are not known."} Links,
-                replays and restores are on the <a href={href(["map"])}>map</a>.
+                {isWhole
+                  ? "No client has produced to this topic in the last 15 minutes."
+                  : "The producers are unknown."}{" "}
+                Links, replays and restores are listed on the <a href={href(["map"])}>map</a>.
               </p>
             }
           />

@@ -20,18 +20,18 @@ function Replicas({ partition: { leader, replicas, isr, offline_replicas } }: { 
     if (offline_replicas.includes(id))
       return (
         <Badge key={id} tone="bad">
-          {id} offline
+          {id} (offline)
         </Badge>
       );
     if (!isr.includes(id))
       return (
         <Badge key={id} tone="warn">
-          {id} behind
+          {id} (not in ISR)
         </Badge>
       );
     return (
       <Badge key={id} tone={id === leader ? "info" : "plain"}>
-        {id === leader ? `${id} leads` : id}
+        {id === leader ? `${id} (leader)` : id}
       </Badge>
     );
   };
@@ -83,7 +83,7 @@ export function PartitionsPanel({ topic }: { topic: string }) {
     <Panel
       title="Partitions"
       of={partitions}
-      lead={<ParamCheck label="Only unhealthy" name="unhealthy" />}
+      lead={<ParamCheck label="Unhealthy only" name="unhealthy" />}
       tools={tools}
     >
       {(page) => (

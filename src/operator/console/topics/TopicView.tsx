@@ -21,7 +21,7 @@ import { countersOf, TopicState } from "./topic";
 const TABS = ["records", "clients", "partitions", "settings", "timeline"];
 
 function summaryOf({ topic: { partitions, replicas, activity }, is_compacted }: PartitionPage, rate?: number): string {
-  const parts = [plural(partitions, "partition"), plural(replicas, "replica")];
+  const parts = [plural(partitions, "partition"), `replication factor ${replicas}`];
   if (activity) {
     // It is the number of offsets, and compaction leaves gaps between them.
     const records = `${compact(activity.records)} ${activity.records === 1 ? "record" : "records"}`;
@@ -37,8 +37,8 @@ export function TopicView({ topic, tab = "records" }: { topic: string; tab?: str
   if (error?.status === 404) {
     return (
       <View title={topic} parent="topics">
-        <Empty icon="topics" title="There is no such topic">
-          It may have been deleted. <a href={href(["archive", topic])}>Look for it in the archive</a>.
+        <Empty icon="topics" title="This topic does not exist">
+          The topic may have been deleted. <a href={href(["archive", topic])}>Look for it in the archive</a>.
         </Empty>
       </View>
     );

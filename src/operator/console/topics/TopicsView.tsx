@@ -40,8 +40,8 @@ function columnsOf(ratesOf: (key: string) => number[]): Column<TopicRow>[] {
         </div>
       ),
     },
-    { title: "In", look: "number minor", cell: ({ name }) => bytesPerSecond(ratesOf(`in:${name}`).at(-1)) },
-    { title: "Out", look: "number minor", cell: ({ name }) => bytesPerSecond(ratesOf(`out:${name}`).at(-1)) },
+    { title: "Bytes in", look: "number minor", cell: ({ name }) => bytesPerSecond(ratesOf(`in:${name}`).at(-1)) },
+    { title: "Bytes out", look: "number minor", cell: ({ name }) => bytesPerSecond(ratesOf(`out:${name}`).at(-1)) },
   ];
 }
 
@@ -58,7 +58,7 @@ export function TopicsView() {
   );
   const empty = (
     <Empty icon="topics" title="No topics yet" command="tributary topic create orders -p 6">
-      A topic keeps records in order, for as long as you like. Create one here, or in a terminal.
+      Create a topic on this page or with the CLI.
     </Empty>
   );
   return (

@@ -19,7 +19,7 @@ export function countersOf({ name, activity }: TopicRow): Counter[] {
 export function InSync({ topic }: { topic: string }) {
   const { data: links = [] } = useResource<LinkRow[]>("v1/links");
   return links.some(({ late_topics }) => late_topics.includes(topic)) ? (
-    <Status tone="warn">Behind its source</Status>
+    <Status tone="warn">Lagging behind source</Status>
   ) : (
     <Status tone="good">In sync</Status>
   );

@@ -3,7 +3,7 @@ import { HangingTransaction, Transaction, Transactions } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { ChangeDialog } from "../change/ChangeDialog";
-import { integer, milliseconds, UNKNOWN } from "../text/format";
+import { integer, milliseconds, plural, UNKNOWN } from "../text/format";
 import { Text, visible } from "../text/Text";
 import { Status } from "../ui/Badge";
 import { openDialog } from "../ui/Dialog";
@@ -15,12 +15,13 @@ import { NameLink, TopicLink, View } from "../ui/View";
 
 const MOST_NAMED = 4;
 
-function abortButton(name: string, about: string, body: Record<string, unknown>) {
+function abortButton(name: string, summary: string, caution: string, body: Record<string, unknown>) {
   const dialog = (
     <ChangeDialog
       title={`Abort the transaction of ${name}`}
       verb="Abort transaction"
-      about={about}
+      summary={() => summary}
+      caution={caution}
       confirm={name}
       call={{ method: "POST", path: "v1/transactions/abort", body }}
     />
@@ -42,7 +43,7 @@ function partitionsOf({ partitions }: Transaction): string {
 
 const OPEN: Column<Transaction>[] = [
   {
-    title: "Transactional id",
+    title: "Transactional ID",
     sort: "id",
     by: (one) => one.transactional_id,
     cell: (one) => (
@@ -67,13 +68,18 @@ const OPEN: Column<Transaction>[] = [
     cell: ({ start_time_ms: start }) => milliseconds(start === null ? null : Math.max(0, Date.now() - start)),
   },
   { title: "Timeout", look: "number minor", cell: ({ timeout_ms }) => milliseconds(timeout_ms) },
-  { title: "Producer", look: "mono minor", cell: ({ producer_id }) => String(producer_id) },
+  { title: "Producer ID", look: "mono minor", cell: ({ producer_id }) => String(producer_id) },
   { title: "Partitions", look: "prose", cell: partitionsOf },
   {
     title: "Actions",
     look: "actions",
-    cell: ({ transactional_id: id }) =>
-      abortButton(id, "Its records are dropped. Its producer fails, and has to be started again.", { id }),
+    cell: ({ transactional_id: id, partitions }) =>
+      abortButton(
+        id,
+        `Abort the transaction of ${id} and discard its records in ${plural(partitions.length, "partition")}.`,
+        "The producer is fenced and must be restarted.",
+        { id },
+      ),
   },
 ];
 
@@ -96,15 +102,16 @@ const HANGING: Column<HangingTransaction>[] = [
       </NameLink>
     ),
   },
-  { title: "Producer", look: "mono minor", cell: ({ producer_id }) => String(producer_id) },
-  { title: "Transactional id", look: "minor", cell: ({ transactional_id }) => transactional_id ?? UNKNOWN },
+  { title: "Producer ID", look: "mono minor", cell: ({ producer_id }) => String(producer_id) },
+  { title: "Transactional ID", look: "minor", cell: ({ transactional_id }) => transactional_id ?? UNKNOWN },
   {
     title: "Actions",
     look: "actions",
-    cell: ({ topic, partition, producer_id }) =>
+    cell: ({ topic, partition, producer_id, first_offset }) =>
       abortButton(
         `${topic}-${partition}`,
-        "Its other partitions may have committed. Read its records before you abort it.",
+        `Abort the transaction of producer ${producer_id} in ${topic}-${partition}, starting at offset ${integer(first_offset)}.`,
+        "The transaction may have been committed in other partitions. Inspect its records before you abort it.",
         { topic, partition, producer_id: String(producer_id) },
       ),
   },
@@ -114,7 +121,10 @@ export function TransactionsView() {
   const all = useResource<Transactions>("v1/transactions", 10_000);
   const [open, hanging] = [useListing(), useListing("hanging-")];
   return (
-    <View title="Transactions" summary="Consumers of committed records wait behind each open transaction.">
+    <View
+      title="Transactions"
+      summary="A read_committed consumer cannot read past the first offset of an open transaction."
+    >
       <Panel title="Open" of={all} tools={<SearchBox label="Search transactions" listing={open} />}>
         {({ transactions }) => (
           <LocalTable
@@ -125,13 +135,18 @@ export function TransactionsView() {
             textOf={(one) => one.transactional_id}
             empty={
               <Empty icon="transactions" title="No transaction is open">
-                One that takes long appears here, and you can abort it.
+                Open transactions are listed here, and you can abort them.
               </Empty>
             }
           />
         )}
       </Panel>
-      <Panel title="Hanging" detail="Open in a partition, but unknown to every coordinator" of={all} showsFailures>
+      <Panel
+        title="Hanging"
+        detail="Open in a partition, but not known to any transaction coordinator"
+        of={all}
+        showsFailures
+      >
         {(data) => (
           <LocalTable
             label="Hanging transactions"
@@ -140,7 +155,11 @@ export function TransactionsView() {
             columns={HANGING}
             empty={
               <p className="nothing">
-                {all.failures?.length ? "None was found in the partitions that answered." : "No transaction hangs."}
+                {data.hanging === null
+                  ? "The partitions could not be checked for hanging transactions."
+                  : all.failures?.length
+                    ? "No hanging transaction was found, but some partitions could not be checked."
+                    : "No hanging transactions."}
               </p>
             }
           />

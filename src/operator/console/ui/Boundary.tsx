@@ -13,6 +13,8 @@ export class Boundary extends Component<{ children: ReactNode }, { fault: string
   override render() {
     if (this.state.fault === null) return this.props.children;
     const retry = <Button onClick={() => this.setState({ fault: null })}>Try again</Button>;
-    return <Notice tone="bad" title="The console cannot show this part" text={this.state.fault} action={retry} />;
+    return (
+      <Notice tone="bad" title="The console could not display this section" text={this.state.fault} action={retry} />
+    );
   }
 }

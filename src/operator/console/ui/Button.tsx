@@ -48,7 +48,7 @@ export function CopyButton({ text, label }: { text: string; label: string }) {
     <Button
       kind="quiet"
       icon={outcome ? "check" : "warning"}
-      label={outcome ? "Copied" : "The browser did not copy"}
+      label={outcome ? "Copied" : "Could not copy to the clipboard"}
       onClick={onClick}
     />
   );

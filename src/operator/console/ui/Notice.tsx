@@ -1,5 +1,5 @@
 import { ReactNode } from "react";
-import { capital } from "../text/format";
+import { sentence } from "../text/format";
 import { Text } from "../text/Text";
 import { Tone } from "./Badge";
 import { Icon } from "./Icon";
@@ -37,9 +37,6 @@ export function Notice({ tone, title, text, action, children }: Props) {
 
 const MOST_LINES = 8;
 
-/** The broker writes in lower case. A name at the start of a line has a colon after it, and stays as it is. */
-const asSentence = (line: string) => line.replace(/^[a-z]+ /, capital);
-
 interface NoticesProps {
   tone: Tone;
   title?: string;
@@ -51,5 +48,17 @@ interface NoticesProps {
 export function Notices({ tone, title, lines = [], most = MOST_LINES }: NoticesProps) {
   if (lines.length === 0) return null;
   const more = lines.length > most ? [`and ${lines.length - most} more`] : [];
-  return <Notice tone={tone} title={title} text={[...lines.slice(0, most).map(asSentence), ...more].join("\n")} />;
+  const shown = [...lines.slice(0, most).map(sentence), ...more];
+  if (shown.length === 1) return <Notice tone={tone} title={title} text={shown[0]} />;
+  return (
+    <Notice tone={tone} title={title}>
+      <ul>
+        {shown.map((line, index) => (
+          <li key={index}>
+            <Text multiline>{line}</Text>
+          </li>
+        ))}
+      </ul>
+    </Notice>
+  );
 }

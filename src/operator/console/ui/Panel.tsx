@@ -12,7 +12,7 @@ export function Age({ of: { time, error } }: { of: Resource<unknown> }) {
   if (time === undefined) return null;
   const age = Math.floor((now - time) / 1000) * 1000;
   return (
-    <span className={error ? "age stale" : "age"} title="The age of this data">
+    <span className={error ? "age stale" : "age"} title="Time since this data was loaded">
       {age < 1000 ? "just now" : `${milliseconds(age)} ago`}
     </span>
   );
@@ -32,7 +32,7 @@ function Content<T>({ data, draw }: { data: T; draw: (data: T) => ReactNode }) {
 /** The last data of a resource, below its error if it has one. */
 export function Loaded<T>({ of: { data, error, failures }, showsFailures, children }: LoadedProps<T>) {
   const retry = <Button onClick={refreshAll}>Try again</Button>;
-  const title = data === undefined ? "This could not be loaded" : "This is the last known state";
+  const title = data === undefined ? "Could not load this data" : "Showing the last known state";
   return (
     <>
       {error && (
@@ -43,7 +43,7 @@ export function Loaded<T>({ of: { data, error, failures }, showsFailures, childr
           action={retry}
         />
       )}
-      {!error && !showsFailures && <Notices tone="warn" title="A part is missing" lines={failures} />}
+      {!error && !showsFailures && <Notices tone="warn" title="Some data is missing" lines={failures} />}
       {data !== undefined && (
         <Boundary>
           <Content data={data} draw={children} />

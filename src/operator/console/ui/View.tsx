@@ -44,12 +44,22 @@ export function View({ title, parent, badge, summary, actions, children }: Props
 }
 
 /** Links to the parts of the view at `base`. */
-export function Tabs({ base, tabs, current }: { base: string[]; tabs: string[]; current: string }) {
+export function Tabs({
+  base,
+  tabs,
+  current,
+  titles = {},
+}: {
+  base: string[];
+  tabs: string[];
+  current: string;
+  titles?: Record<string, string>;
+}) {
   return (
-    <nav className="tabs" aria-label="Parts of this view">
+    <nav className="tabs" aria-label="Tabs">
       {tabs.map((tab) => (
         <a key={tab} href={href([...base, tab])} aria-current={tab === current ? "page" : undefined}>
-          {words(tab)}
+          {titles[tab] ?? words(tab)}
         </a>
       ))}
     </nav>

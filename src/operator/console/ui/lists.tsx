@@ -83,7 +83,7 @@ export function PagedTable<T>({ page, listing, empty, ...table }: ListProps<T> &
   if (page.total === 0)
     return (
       <Empty icon="search" title="Nothing matches">
-        Try a shorter search.
+        Try a shorter search term.
       </Empty>
     );
   return (

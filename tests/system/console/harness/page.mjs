@@ -52,12 +52,25 @@ export async function download(page, start) {
   return { name: file.suggestedFilename(), content: await readFile(await file.path()) };
 }
 
-/** Asks the open dialog for its dry run, and returns the command that it shows. */
+export const summary = (page) => region(page, "Summary");
+
+/** Opens what the dry run has folded away. */
+export async function unfold(page) {
+  const fold = region(page, "Dry run").locator("details");
+  if (!(await fold.evaluate((element) => element.open))) await fold.locator("summary").click();
+}
+
+/** Asks the open dialog for its dry run, and returns the command that it shows. `texts` may be among the details. */
 export async function preview(page, ...texts) {
   await press(dialog(page), "Preview");
-  await shows(region(page, "Dry run"), "Nothing has changed yet", ...texts);
+  await shows(summary(page), "Nothing has changed yet");
+  await shows(dialog(page), ...texts);
+  await unfold(page);
   return region(page, "Dry run").getByRole("code").textContent();
 }
+
+/** What the dry run shows without a click. */
+export const warnings = (page) => region(page, "Dry run").locator("> .notice").allInnerTexts();
 
 export async function finish(page) {
   await dialog(page).getByText("Done", { exact: true }).waitFor();
@@ -71,13 +84,14 @@ export async function apply(page, verb) {
 
 /**
  * Makes the change that the open dialog describes, twice: by the page, and after `undo` by the command that the page has
- * shown. Both must turn what `look` sees into `after`; the dry run must show `says` and leave it alone. `then` looks at
+ * shown. Both must turn what `look` sees into `after`; the dry run must lead with `leads`, show `says` and leave it alone. `then` looks at
  * the page after its change.
  */
-export async function checkChange(page, cluster, { verb, says = [], look, after, then, undo }) {
+export async function checkChange(page, cluster, { verb, leads, says = [], look, after, then, undo }) {
   const before = await eventually(look);
   assert.notDeepEqual(before, after);
   const command = await preview(page, ...says);
+  await shows(summary(page), leads);
   assert.deepEqual(await look(), before, "the dry run has changed something");
   await apply(page, verb);
   await becomes(look, after);

@@ -48,19 +48,41 @@ function checked(response) {
   return response;
 }
 
-/** Lets a member of a share group fetch the records of a topic with one partition, and reject them. */
-export async function rejectAll(cluster, group, topic) {
-  const [FETCH, ACKNOWLEDGE, REJECT] = [78, 79, 3];
-  const [{ topic_id, partitions }] = await cluster.json("topic", "describe", topic);
+/** Gives `use` a member of a share group, which reads a topic with one partition from its start. */
+export async function withShareMember(cluster, group, topic, use) {
+  const [FETCH, ACKNOWLEDGE, RELEASE, REJECT] = [78, 79, 2, 3];
+  const [{ topic_id }] = await cluster.json("topic", "describe", topic);
   const member = [sized(group), sized("member")];
   const topics = (...batches) =>
     list(struct(Buffer.from(topic_id, "base64url"), list(struct(int32(0), list(...batches)))));
   const limits = [PATIENCE_MS, 1, 1 << 20, 500, 500].map(int32);
-  const all = struct(int64(0), int64(partitions[0].end_offset - 1), list(int8(REJECT)));
   await cluster.tool("group", "seek", group, "--share", "--topics", topic, "--to", "start");
-  await withConnection(cluster, "worker", async (call) => {
-    checked(await call(FETCH, 1, ...member, int32(0), ...limits, topics(), list()));
-    checked(await call(ACKNOWLEDGE, 1, ...member, int32(-1), topics(all)));
+  await withConnection(cluster, "worker", (call) => {
+    let epoch = 0;
+    const acknowledge = (type) => async (first, last) =>
+      checked(
+        await call(
+          ACKNOWLEDGE,
+          1,
+          ...member,
+          int32(epoch++),
+          topics(struct(int64(first), int64(last), list(int8(type)))),
+        ),
+      );
+    return use({
+      fetch: async () => checked(await call(FETCH, 1, ...member, int32(epoch++), ...limits, topics(), list())),
+      release: acknowledge(RELEASE),
+      reject: acknowledge(REJECT),
+    });
+  });
+}
+
+/** Lets a member of a share group fetch the records of a topic with one partition, and reject them. */
+export async function rejectAll(cluster, group, topic) {
+  const [{ end_offset }] = await cluster.partitions(topic);
+  await withShareMember(cluster, group, topic, async ({ fetch, reject }) => {
+    await fetch();
+    await reject(0, end_offset - 1);
   });
 }
 

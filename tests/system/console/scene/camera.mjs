@@ -67,13 +67,13 @@ const PICTURES = {
   },
   replay: {
     at: "archive/departures",
-    height: 840,
+    height: 640,
     async act(page) {
       await chooseSpan(page);
       await press(page, "Replay");
-      await page.getByLabel("Into the topic").fill("flights.delayed");
+      await page.getByLabel("Target topic").fill("flights.delayed");
       await press(page, "Preview");
-      await page.locator("dialog .command").waitFor();
+      await page.getByText(/^Copy [\d,]+ records to/).waitFor();
     },
   },
 };

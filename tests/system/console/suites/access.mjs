@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { RULES } from "../harness/data.mjs";
-import { apply, checkChange, column, dialog, field, fill, finish, press, preview } from "../harness/page.mjs";
-import { region, row, shows, table } from "../harness/page.mjs";
+import { apply, checkChange, dialog, field, fill, finish, press, preview } from "../harness/page.mjs";
+import { region, row, shows, warnings } from "../harness/page.mjs";
 import { freePorts } from "../harness/stage.mjs";
 import { eventually } from "../harness/wait.mjs";
 
@@ -31,6 +31,7 @@ export const tests = {
     await fill(dialog(page), { Name: "anna" });
     await checkChange(page, cluster, {
       verb: "Create user",
+      leads: "Create the user anna with a generated password.",
       look: () => hasUser(cluster, "anna"),
       after: true,
       then: () => shows(row(page, "anna"), "SCRAM-SHA-256", "SCRAM-SHA-512"),
@@ -40,6 +41,7 @@ export const tests = {
     await fill(page, { "Type anna to confirm": "anna" });
     await checkChange(page, cluster, {
       verb: "Delete user",
+      leads: "Delete the credentials of the user anna.",
       look: () => hasUser(cluster, "anna"),
       after: false,
       then: () => row(page, "anna").waitFor({ state: "detached" }),
@@ -56,7 +58,7 @@ export const tests = {
     await preview(page);
     await press(dialog(page), "Create user");
     await shows(dialog(page), "Copy the password now");
-    await logIn((await column(table(page, "Result"), "Password"))[0]);
+    await logIn(await dialog(page).getByRole("status").getByRole("code").textContent());
     await finish(page);
 
     await press(page, "Change the password of bert");
@@ -70,10 +72,10 @@ export const tests = {
   async "changes the nodes' own user only by force"({ cluster, open, allowStatus }) {
     allowStatus(409, /\/password/);
     const page = await open(cluster.url("access/users"));
-    await shows(row(page, "node"), "Nodes log in as this user");
+    await shows(row(page, "node"), "Inter-broker user");
     await press(page, "Change the password of node");
     await shows(region(page, "Dry run"), "The dry run failed", "locked out");
-    await field(page, "Force the change in spite of that").check();
+    await field(page, "Force the change anyway").check();
     assert.match(await preview(page, "locked out"), /--force/);
   },
 
@@ -91,13 +93,15 @@ export const tests = {
       await field(page, "Operation").selectOption("Write");
     };
     const page = await open(cluster.url("access/rules"));
-    await shows(region(page, "Rules"), "No rules yet");
-    await press(page, "Add rule");
+    await shows(region(page, "ACLs"), "No ACLs yet");
+    await press(page, "Add ACL");
     await describe("orders.");
-    await field(page, "Also every name that begins like this").check();
+    await field(page, "Match the resource name as a prefix").check();
+    await preview(page);
+    assert.deepEqual(await warnings(page), []);
     await checkChange(page, cluster, {
-      verb: "Add rule",
-      says: ["User:carla"],
+      verb: "Add ACL",
+      leads: 'Add 1 ACL that allows WRITE on every topic with the prefix "orders." for User:carla.',
       look,
       after: [["User:carla", "WRITE", "orders.", "PREFIXED"]],
       then: () => shows(row(page, "User:carla"), "Allow", "Write", "orders.", "Prefix"),
@@ -112,10 +116,10 @@ export const tests = {
     }
     await press(page, "Close");
 
-    await press(page, "Remove the rule User:carla WRITE orders.");
+    await press(page, "Remove the ACL User:carla WRITE orders.");
     await checkChange(page, cluster, {
-      verb: "Remove rule",
-      says: ["User:carla"],
+      verb: "Remove ACL",
+      leads: "Remove 1 ACL that allows WRITE",
       look,
       after: [],
       undo: () => cluster.tool("acl", "add", ...rule),
@@ -127,17 +131,19 @@ export const tests = {
     const look = () => cluster.json("quota", "list");
     const page = await open(cluster.url("access/quotas"));
     await press(page, "Set quota");
-    await fill(dialog(page), { Limit: 5_000_000, User: "dora", "Client id": "*" });
+    await fill(dialog(page), { Limit: 5_000_000, User: "dora", "Client ID": "*" });
     await checkChange(page, cluster, {
       verb: "Set quota",
+      leads: "Set producer_byte_rate to 5000000 for user dora and each client ID.",
       look,
       after: [{ user: "dora", client_id: "", ip: null, quota: "producer_byte_rate", value: 5_000_000 }],
-      then: () => shows(row(page, "dora"), "Each", "5 MB/s"),
+      then: () => shows(row(page, "dora"), "Default", "5 MB/s"),
       undo: () => cluster.tool("quota", "unset", ...entity, "producer_byte_rate"),
     });
-    await press(page, "Remove producer_byte_rate of dora, each");
+    await press(page, "Remove producer_byte_rate for user dora and each client ID");
     await checkChange(page, cluster, {
       verb: "Remove quota",
+      leads: "Remove the producer_byte_rate quota of 5 MB/s",
       look,
       after: [],
       then: () => shows(region(page, "Quotas"), "No quotas yet"),

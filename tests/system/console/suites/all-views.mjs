@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { createOrders, produceLetters, RULES } from "../harness/data.mjs";
 import { button, chosenRecord, dialog, field, link, loaded, press, preview, region, shows } from "../harness/page.mjs";
+import { summary } from "../harness/page.mjs";
 import { becomes, eventually } from "../harness/wait.mjs";
 
 const LONG = `a-long-name-${"x".repeat(80)}`;
@@ -35,7 +36,7 @@ const VIEWS = [
   [`topics/${LONG}`, LONG, "Not scanned"],
   ["topics/orders/records?record=0-59", "orders", "key-58"],
   ["topics/orders/clients", "orders", "ANONYMOUS"],
-  ["topics/orders/partitions", "orders", "1 leads"],
+  ["topics/orders/partitions", "orders", "1 (leader)"],
   ["topics/orders/settings", "orders", "cleanup.policy"],
   ["topics/orders/timeline", "orders", "In the archive"],
   ["schemas", "Schemas", "schema.registry.listen"],
@@ -49,7 +50,7 @@ const VIEWS = [
   ["dead-letters/dead.letters", "dead.letters", "From orders"],
   ["brokers", "Brokers", "RACK1"],
   ["brokers/1", "Broker 1", "broker.rack"],
-  ["brokers/defaults", "Settings of all brokers", "Set a value"],
+  ["brokers/defaults", "Cluster-wide settings", "Set a value"],
   ["access/users", "Access", "SCRAM-SHA-512"],
   ["access/rules", "Access", "User:anna"],
   ["access/quotas", "Access", "1 MB/s"],
@@ -180,7 +181,7 @@ export const tests = {
     await page.keyboard.press("Enter");
     await becomes(() => hasFocus(field(dialog(page), "Name")), true);
     await page.keyboard.type("by-keys\n");
-    await shows(region(page, "Dry run"), "Nothing has changed yet");
+    await shows(summary(page), "Nothing has changed yet");
     await enter(page, button(dialog(page), "Create topic"));
     await eventually(async () => assert(await hasFocus(button(dialog(page), "Close"))));
     await page.keyboard.press("Enter");

@@ -48,17 +48,18 @@ export const tests = {
     const inSpan = range(0, COUNT).filter((n) => timeOf(n) >= from && timeOf(n) < to);
     assert(Math.abs(inSpan[0] - 50) < 5 && Math.abs(inSpan.length - 100) < 5, `the span has the orders ${inSpan}`);
     await press(page, "Count");
-    await shows(region(page, "Chosen span"), "Done", `${inSpan.length} records match`);
+    await shows(region(page, "Selected time range"), "Done", `${inSpan.length} records match`);
 
     const german = inSpan.filter((n) => n % 10 === 0);
     await fill(page, { Filter: 'json("/country") == "DE"' });
     await page.reload();
     await press(page, "Count");
-    await shows(region(page, "Chosen span"), "Done", `${german.length} records match`);
+    await shows(region(page, "Selected time range"), "Done", `${german.length} records match`);
     await press(page, "Replay");
-    await fill(dialog(page), { "Into the topic": "again" });
+    await fill(dialog(page), { "Target topic": "again" });
     await checkChange(page, cluster, {
       verb: "Replay",
+      leads: `Copy ${german.length} records to again.`,
       look: () => cluster.values("again"),
       after: german.map(order),
       async undo() {
@@ -70,8 +71,8 @@ export const tests = {
 
   async "moves the ends of the span by keys"({ cluster, open, timeOf }) {
     const page = await open(cluster.url("topics/orders/timeline"));
-    await page.getByRole("slider", { name: "Start of the span" }).press("PageUp");
-    await page.getByRole("slider", { name: "End of the span" }).press("ArrowLeft");
+    await page.getByRole("slider", { name: "Start of the time range" }).press("PageUp");
+    await page.getByRole("slider", { name: "End of the time range" }).press("ArrowLeft");
     const [from, to] = await spanOf(page);
     assert(timeOf(15) < from && from < timeOf(25), timeText(from));
     assert(timeOf(COUNT - 6) < to && to < timeOf(COUNT - 1), timeText(to));
@@ -88,7 +89,7 @@ export const tests = {
     await cluster.tool("topic", "delete", "torn");
     await fetch(`${bucket}/${(await objects())[1]}`, { method: "DELETE" });
     const page = await open(cluster.url("archive/torn"));
-    await shows(region(page, "Timeline"), "Gap", "The archive lacks these records", "offsets from 1 and before 2");
+    await shows(region(page, "Timeline"), "Gap", "missing from the archive", "Partition 0: offset 1");
   },
 
   async "does not call the archive empty while the store is down"({ stage, store, open }) {
@@ -103,12 +104,13 @@ export const tests = {
     await createArchived(cluster, "lost");
     await cluster.tool("topic", "delete", "lost");
     const page = await open(cluster.url("archive"));
-    await link(table(page, "Other topics in the store"), "lost").click();
-    await shows(region(page, "Chosen span"), "The topic is deleted");
+    await link(table(page, "Other topics in the archive"), "lost").click();
+    await shows(region(page, "Selected time range"), "This topic has been deleted");
     await press(page, "Restore");
     await fill(dialog(page), { "Name of the new topic": "found" });
     await checkChange(page, cluster, {
       verb: "Restore",
+      leads: "Restore 1 partition of lost from the archive as the topic found.",
       look: () => valuesIfAny(cluster, "found"),
       after: range(0, COUNT).map(order),
       undo: () => cluster.tool("topic", "delete", "found"),

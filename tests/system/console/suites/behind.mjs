@@ -38,7 +38,7 @@ export const tests = {
     await page.goto(cluster.url("topics/payments/clients"));
     await shows(row(page, "<till 7>"), "ANONYMOUS", "127.0.0.1", /\d B\/s/);
     await fill(page, { "Search producers": "till" });
-    await becomes(() => column(table(page, "Producers"), "Client"), ["<till 7>"]);
+    await becomes(() => column(table(page, "Producers"), "Client ID"), ["<till 7>"]);
     assert.match(
       await cluster.tool("topic", "clients", "payments"),
       /held +Stable[^]*<till 7> +User:ANONYMOUS +127.0.0.1/,
@@ -49,12 +49,12 @@ export const tests = {
     const page = await open(cluster.url("groups"));
     await shows(row(page, "gone"), "No members");
     await shows(row(page, "done"), "Caught up");
-    assert.match(await cluster.tool("group", "list", "--lag"), /gone .* 10 .*It has no members/);
+    assert.match(await cluster.tool("group", "list", "--lag"), /gone .* 10 .*The group has no members/);
   },
 
   async "a group names the transaction that holds it"({ cluster, open }) {
     const page = await open(cluster.url("groups/held"));
-    await shows(region(page, "Why it is behind"), "offset 3 of payments-0", "transaction 'payer'");
+    await shows(region(page, "Status of the group"), "offset 3 of payments-0", "transaction 'payer'");
     assert.equal((await reasonOf(cluster, "held")).transactional_id, "payer");
     await link(page, "Show the transaction").click();
     await loaded(page, "Transactions");
@@ -63,12 +63,12 @@ export const tests = {
 
   async "the overview leads to the record at which a group is stuck"({ cluster, open }) {
     const page = await open(cluster.url());
-    const late = table(page, "Groups that are behind");
+    const late = table(page, "Lagging groups");
     await link(row(late, "offset 40 of orders-0"), "Show the record").waitFor({ timeout: STUCK_MS + PATIENCE_MS });
     assert.deepEqual(await column(late, "Group"), ["stuck", "held", "gone"]);
     assert.match(
       await cluster.tool("group", "describe", "stuck"),
-      /REASON +It is stuck at offset 40 of orders-0, since /,
+      /REASON +The group is stuck at offset 40 of orders-0, since /,
     );
     await link(late, "Show the record").click();
     await shows(chosenRecord(page), "key-40");
@@ -77,7 +77,16 @@ export const tests = {
   async "a group that does not exist has no charts"({ cluster, open, allowStatus }) {
     allowStatus(404, /v1\/groups\/nobody/);
     const page = await open(cluster.url("groups/nobody"));
-    await shows(page.getByRole("main"), "There is no such group");
+    await shows(page.getByRole("main"), "This group does not exist");
     assert.equal(await region(page, "Lag in records").count(), 0);
+  },
+
+  async "abandoned groups do not hide the groups with members"({ cluster, open }) {
+    for (const n of [1, 2, 3, 4, 5])
+      await cluster.tool("group", "seek", `abandoned-${n}`, "--topics", "orders", "--to-offset", 0);
+    const late = table(await open(cluster.url()), "Lagging groups");
+    const kinds = async () => (await column(late, "Group")).map((name) => name.replace(/-\d$/, ""));
+    await link(late, "stuck").waitFor({ timeout: STUCK_MS + PATIENCE_MS });
+    await becomes(kinds, ["stuck", "held", "abandoned", "abandoned", "abandoned"]);
   },
 };

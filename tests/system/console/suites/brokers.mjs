@@ -35,9 +35,13 @@ export const tests = {
 
   async "the overview has health, load, racks and the quorum"({ cluster, open }) {
     const page = await open(cluster.url());
-    await shows(region(page, "Health"), "The cluster is healthy", "All 3 brokers run");
+    await shows(region(page, "Health"), "The cluster is healthy", "All 3 brokers are running");
     await shows(page.getByRole("main"), "1 topic");
-    await shows(region(page, "Racks"), /RACK1.*Broker 1.*RACK2.*Broker 2.*RACK3.*Broker 3/, "1 rack to spare");
+    await shows(
+      region(page, "Racks"),
+      /RACK1.*Broker 1.*RACK2.*Broker 2.*RACK3.*Broker 3/,
+      "Tolerates the loss of 1 rack",
+    );
     const { leader } = await cluster.json("quorum", "describe");
     await shows(row(table(page, "Nodes of the quorum"), "Leader"), new RegExp(`^${leader}`));
     await eventually(async () => {
@@ -47,7 +51,7 @@ export const tests = {
     });
     await region(page, "Racks").getByRole("link", { name: "Broker 2" }).click();
     await press(page, "Check now");
-    await shows(region(page, "Can it stop?"), "Yes, broker 2 can stop");
+    await shows(region(page, "Safe to stop?"), "Broker 2 can be stopped safely");
   },
 
   async "drains and undrains a broker"({ cluster, open }) {
@@ -60,6 +64,7 @@ export const tests = {
       await press(page, verb);
       await checkChange(page, cluster, {
         verb,
+        leads: /broker 3, which \w+ \d+ (partition|replica)/,
         look: async () => (await brokerOf(cluster, 3)).state,
         after,
         then: () =>
@@ -78,6 +83,7 @@ export const tests = {
     await fill(dialog(page), { Name: "message.max.bytes", Value: 2_000_000 });
     await checkChange(page, cluster, {
       verb: "Change setting",
+      leads: "Set message.max.bytes to 2000000 (2 MB) for all brokers.",
       look: async () => (await cluster.json("config", "get", "--broker", 2, "message.max.bytes"))[0].configs[0].value,
       after: "2000000",
       then: () => shows(row(page, "message.max.bytes"), "2000000", "All brokers"),
@@ -95,24 +101,45 @@ export const tests = {
 
     const page = await open(cluster.url("topics/heavy/partitions"));
     await press(page, "Reassign replicas");
-    await field(dialog(page), "Replicas").fill("2");
+    await field(dialog(page), "Replication factor").fill("2");
     await checkChange(page, cluster, {
       verb: "Reassign",
-      says: ["heavy"],
+      leads: "Reassign 1 partition of heavy.",
       look,
       after: [["heavy", 2]],
       undo: () => cluster.tool("topic", "cancel-moves", "heavy"),
     });
     await link(page, "Brokers").click();
-    await page.getByRole("progressbar", { name: "Move of heavy-0" }).waitFor();
-    await becomes(async () => /of 10 MB$/.test(await column(table(page, "Moves"), "Progress")), true);
-    await press(page, "Cancel the move of heavy-0");
+    await page.getByRole("progressbar", { name: "Reassignment of heavy-0" }).waitFor();
+    await becomes(async () => /of 10 MB$/.test(await column(table(page, "Reassignments"), "Progress")), true);
+    await press(page, "Cancel the reassignment of heavy-0");
     await checkChange(page, cluster, {
-      verb: "Cancel moves",
+      verb: "Cancel reassignment",
+      leads: "Cancel the reassignment of 1 partition.",
       look,
       after: [],
-      then: () => shows(region(page, "Moves"), "No replica is moving"),
+      then: () => shows(region(page, "Reassignments"), "No reassignment is in progress"),
       undo: () => cluster.tool("topic", "reassign", "heavy", "--replicas", 2),
     });
+  },
+
+  async "the health panel takes its findings from fields, whatever their wording"({ cluster, open }) {
+    const page = await open(cluster.url("brokers"));
+    await page.route(/v1\/health/, async (route) => {
+      const json = await (await route.fetch()).json();
+      const problems = [{ node: 2, kind: "disk", severity: "WARNING", subject: null, text: "broker 3 is far away" }];
+      Object.assign(json.result, {
+        healthy: false,
+        problems,
+        unresponsive_brokers: [{ broker: 3, reason: "timed out" }],
+      });
+      await route.fulfill({ json: { ...json, failures: ["a sum of the rest"] } });
+    });
+    await link(page, "Overview").click();
+    await becomes(
+      () => region(page, "Health").getByRole("listitem").allTextContents(),
+      ["UnhealthyBroker 3 is unresponsive: timed out", "WarningBroker 3 is far awayNode 2"],
+    );
+    await page.unrouteAll({ behavior: "wait" });
   },
 };

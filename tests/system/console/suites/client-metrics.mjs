@@ -11,7 +11,7 @@ export async function setUp(stage) {
   return { cluster };
 }
 
-const TITLE = "Metrics of clients";
+const TITLE = "Client metrics";
 const listed = (page, title) => column(table(page, TITLE), title);
 
 export const tests = {
@@ -27,7 +27,7 @@ export const tests = {
       ["org.apache.kafka.consumer.records.lag", 9, { topic: "elsewhere" }],
     ]);
     await becomes(() => listed(page, "Metric"), ["consumer.poll.time", "consumer.request.size"]);
-    assert.deepEqual(await listed(page, "Client"), ["worker-1", "worker-1"]);
+    assert.deepEqual(await listed(page, "Client ID"), ["worker-1", "worker-1"]);
     assert.deepEqual(await listed(page, "Value"), ["0.25", "12,346"]);
     await fill(page, { "Search metrics": "node_id=1" });
     await becomes(() => listed(page, "Metric"), ["consumer.request.size"]);
@@ -51,7 +51,7 @@ export const tests = {
     const gauges = range(0, 700).map((n) => [`rate.${n}`, n, { topic: "busy" }]);
     for (const client of ["a", "b", "c"]) await pushMetrics(cluster, client, "", gauges);
     const page = await open(cluster.url("topics/busy/clients"));
-    await shows(region(page, TITLE), "Broker 1 has more metrics of these clients");
+    await shows(region(page, TITLE), "Broker 1 has more metrics for these clients");
   },
 
   async "the texts of a client stay text"({ cluster, open }) {
@@ -61,7 +61,7 @@ export const tests = {
     const page = await open(cluster.url("topics/marked/clients"));
     const shown = '"}\\<marquee>\\u202e?';
     await becomes(() => listed(page, "Metric"), [shown]);
-    assert.deepEqual(await listed(page, "Client"), [shown]);
+    assert.deepEqual(await listed(page, "Client ID"), [shown]);
     await shows(table(page, TITLE), `${shown}=${shown}`);
     const scraped = await (await fetch(`${cluster.url()}metrics`)).text();
     assert(scraped.includes('tributary_client_gauge{name="\\"}\\\\<marquee>\u202e?",'));

@@ -18,18 +18,18 @@ export const tests = {
     await shows(region(page, "Health"), "The cluster is healthy");
 
     cluster.kill(3);
-    await shows(region(page, "Health"), "The cluster is not healthy", "2 of 3 brokers run", "without a leader");
+    await shows(region(page, "Health"), "The cluster is not healthy", "2 of 3 brokers are running", "without a leader");
     await shows(region(page, "Racks").getByRole("link", { name: "Broker 3" }), "Offline");
     await link(region(page, "Health"), "single").click();
-    await shows(row(page, "Leaderless"), "3 offline");
+    await shows(row(page, "Leaderless"), "3 (offline)");
     await link(page, "Records").click();
     await shows(region(page, "Records"), "Not scanned", `Partition ${lost}`);
     await becomes(async () => (await listed(page, "Value")).length, 2);
-    await shows(progress(page), "The rest cannot be read now");
+    await shows(progress(page), "Some partitions are unavailable");
 
     await cluster.resume(3);
     await cluster.waitUntilHealthy();
-    await press(page, "Go on");
+    await press(page, "Continue");
     await becomes(async () => (await listed(page, "Value")).length, 3);
     await progress(page).getByText("Done", { exact: true }).waitFor();
   },
@@ -42,7 +42,7 @@ export const tests = {
     cluster.kill(3);
     const racks = region(await open(cluster.url()), "Racks");
     await shows(racks.getByRole("link", { name: "Broker 1" }), "Running");
-    for (const name of ["Broker 2", "Broker 3"]) await shows(racks.getByRole("link", { name }), /Silent|Offline/);
+    for (const name of ["Broker 2", "Broker 3"]) await shows(racks.getByRole("link", { name }), /Unresponsive|Offline/);
   },
 
   async "an export names all partitions without a leader"({ stage, open, allowStatus }) {
@@ -69,7 +69,7 @@ export const tests = {
     );
     const settings = await fetch(`${cluster.url()}v1/brokers/3/settings`);
     assert.equal(settings.status, 409);
-    assert.match((await settings.json()).error, /^broker 3 does not run/);
+    assert.match((await settings.json()).error, /^broker 3 is not running/);
   },
 
   async "the serving broker dies under open pages"({ stage, open, allowStatus, allowLostConnections }) {
@@ -86,8 +86,8 @@ export const tests = {
     await preview(page);
 
     cluster.kill(1);
-    await shows(region(page, "Topics"), "This is the last known state", "does not answer", "orders");
-    await shows(progress(tail), "Trying again");
+    await shows(region(page, "Topics"), "Showing the last known state", "is not responding", "orders");
+    await shows(progress(tail), "Retrying");
     await press(dialog(page), "Create topic");
     await shows(dialog(page).getByRole("alert"), "The change may have taken effect");
     assert.equal(await field(dialog(page), "Settings").inputValue(), "retention.ms=1000000");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { produceLetters } from "../harness/data.mjs";
 import { apply, checkChange, dialog, field, group, link, listed } from "../harness/page.mjs";
-import { press, preview, region, shows } from "../harness/page.mjs";
+import { press, preview, region, shows, summary, warnings } from "../harness/page.mjs";
 import { rejectAll } from "../harness/protocol.mjs";
 import { becomes } from "../harness/wait.mjs";
 
@@ -24,8 +24,8 @@ export const tests = {
   async "groups them by origin and reason"({ cluster, open }) {
     const page = await open(cluster.url("dead-letters"));
     await link(page, "dead.letters").click();
-    await shows(region(page, "From orders"), "4 records, 2 reasons");
-    await shows(region(page, "From clicks"), "3 records, 2 reasons");
+    await shows(region(page, "From orders"), "4 records, 2 errors");
+    await shows(region(page, "From clicks"), "3 records, 2 errors");
     await shows(reason(page, "orders", QUOTED), /^3/);
     await link(reason(page, "orders", "too old"), "Example").click();
     await shows(group(page, "Value"), /^d$/);
@@ -36,10 +36,13 @@ export const tests = {
   async "sends those of one reason back"({ cluster, open }) {
     const page = await open(cluster.url("dead-letters/dead.letters"));
     await press(page, `Send back: ${QUOTED}`);
-    assert.equal(await field(dialog(page), "Into the topic").inputValue(), "orders");
-    await shows(dialog(page), "doing this again copies them again", "This sends 3 records back");
+    assert.equal(await field(dialog(page), "Target topic").inputValue(), "orders");
+    await shows(summary(page), "Send 3 records to orders.");
+    assert.deepEqual(await warnings(page), []);
+    assert(await dialog(page).getByText("--filter").isHidden());
     await checkChange(page, cluster, {
       verb: "Send back",
+      leads: "Send 3 records to orders.",
       look: () => cluster.values("orders"),
       after: ["a", "b", "c"],
       async undo() {
@@ -59,9 +62,9 @@ export const tests = {
     await becomes(() => cluster.values("dlq.tasks"), ["a", "b"]);
     const page = await open(cluster.url("dead-letters"));
     await link(page, "dlq.tasks").click();
-    await shows(region(page, "From tasks"), "2 records, 1 reason");
+    await shows(region(page, "From tasks"), "2 records, 1 error");
     await press(page, "Send back: Offset rejected by client.");
-    await preview(page);
+    await preview(page, "Send 2 records to tasks.");
     await press(dialog(page), "Send back");
     await becomes(() => cluster.values("tasks"), ["a", "b", "a", "b"]);
   },
@@ -78,7 +81,7 @@ export const tests = {
     allowStatus(400, /v1\/replay/);
     const page = await open(cluster.url("dead-letters/dead.letters"));
     await press(page, `Send back: ${QUOTED}`);
-    await field(dialog(page), "Into the topic").fill("__consumer_offsets");
+    await field(dialog(page), "Target topic").fill("__consumer_offsets");
     await press(dialog(page), "Preview");
     await shows(dialog(page), "only the brokers write to it");
   },
@@ -89,10 +92,10 @@ export const tests = {
     const before = await cluster.json("link", "list");
     const page = await open(cluster.url("dead-letters/dead.letters"));
     await press(page, "Send back: no user");
-    await field(dialog(page), "Into the topic").fill("elsewhere");
+    await field(dialog(page), "Target topic").fill("elsewhere");
     await preview(page);
     await press(dialog(page), "Send back");
-    await press(dialog(page), "delete its link");
+    await press(dialog(page), "delete the replay link");
     const label = dialog(page).getByText(/^Type .* to confirm$/);
     await label.fill((await label.textContent()).split(" ")[1]);
     await apply(page, "Delete link");
@@ -101,7 +104,7 @@ export const tests = {
     await page.reload();
     await shows(reason(page, "clicks", "no user"), "1 sent back at");
     await press(page, "Send back: no user");
-    await shows(dialog(page), "They may be sent again");
+    await shows(dialog(page), "Sending them again creates duplicates");
   },
 
   async "sends a single one back"({ cluster, open }) {
@@ -117,11 +120,19 @@ export const tests = {
 
   async "sends all of one origin back"({ cluster, open }) {
     const page = await open(cluster.url("dead-letters/dead.letters"));
-    await press(region(page, "From clicks"), "Send all back");
+    await press(region(page, "From clicks"), "Send back all");
     await preview(page);
     await press(dialog(page), "Send back");
-    await link(page, "Follow the progress").click();
-    await shows(page.getByRole("main"), "All records are copied");
+    await link(page, "Show the progress").click();
+    await shows(page.getByRole("main"), "All records have been copied");
     await becomes(() => cluster.values("clicks"), ["e", "f", "g"]);
+  },
+
+  async "warns of a target topic that does not exist"({ cluster, open }) {
+    const page = await open(cluster.url("dead-letters/dead.letters"));
+    await press(page, `Send back: ${QUOTED}`);
+    await field(dialog(page), "Target topic").fill("odrers");
+    await preview(page, "Send 3 records to odrers.");
+    assert.match((await warnings(page)).join("|"), /^[^|]*odrers[^|]*$/);
   },
 };

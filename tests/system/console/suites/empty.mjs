@@ -4,15 +4,15 @@ import { apply, dialog, fill, link, loaded, press, preview, region, shows, table
 export const setUp = async (stage) => ({ cluster: await startCluster(stage) });
 
 const STATES = [
-  ["map", "Map", "No other cluster flows into this one"],
+  ["map", "Map", "No links yet"],
   ["topics", "Topics", "No topics yet"],
   ["groups", "Groups", "No consumer groups yet"],
   ["transactions", "Transactions", "No transaction is open"],
   ["archive", "Archive", "This cluster has no archive"],
-  ["dead-letters", "Dead letters", "No topic looks like one for dead letters"],
-  ["brokers", "Brokers", "No replica is moving"],
+  ["dead-letters", "Dead letters", "No dead-letter topic found"],
+  ["brokers", "Brokers", "No reassignment is in progress"],
   ["access/users", "Access", "No users yet"],
-  ["access/rules", "Access", "Access control is off"],
+  ["access/rules", "Access", "Authorization is disabled"],
   ["access/quotas", "Access", "No quotas yet"],
   ["nowhere", "Not found", "Go to the overview"],
 ];
@@ -35,7 +35,7 @@ export const tests = {
     await preview(page);
     await apply(page, "Create topic");
     await link(page, "Timeline").click();
-    await shows(region(page, "Timeline"), "No records to draw");
+    await shows(region(page, "Timeline"), "No records to show");
     await link(page, "Records").click();
     await press(page, "Send the first record");
     await fill(dialog(page), { Value: "hello, page" });

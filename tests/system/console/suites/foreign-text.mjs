@@ -73,7 +73,7 @@ export const tests = {
     await press(page, `Delete ${user}`);
     await preview(page, user);
     await press(page, "Cancel");
-    await link(page, `Rules of ${user}`).click();
+    await link(page, `ACLs of ${user}`).click();
     await showsAsText(row(page, `User:${user}`), resource);
     await link(page, "Quotas").click();
     await showsAsText(table(page, "Quotas"), user, client);

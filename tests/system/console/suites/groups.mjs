@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { createOrders, timeText } from "../harness/data.mjs";
-import { button, checkChange, column, dialog, field, fill, link, loaded } from "../harness/page.mjs";
+import { button, checkChange, chosenRecord, column, dialog, field, fill, link, loaded } from "../harness/page.mjs";
 import { press, preview, region, row, shows, table } from "../harness/page.mjs";
+import { withShareMember } from "../harness/protocol.mjs";
 import { becomes } from "../harness/wait.mjs";
 
 export async function setUp(stage) {
@@ -28,7 +29,7 @@ export const tests = {
     const page = await open(cluster.url("groups?q=slow"));
     await becomes(() => column(table(page, "Groups"), "Lag in records"), ["60"]);
     await link(page, "slow").click();
-    await becomes(() => column(table(page, "Offsets"), "Committed"), ["40"]);
+    await becomes(() => column(table(page, "Offsets"), "Committed offset"), ["40"]);
     assert.deepEqual(await column(table(page, "Offsets"), "Lag"), ["60"]);
     await shows(region(page, "Lag in records"), /Now\s*60/);
     await shows(region(page, "Lag in time"), /Now\s*[\d.]+ (ms|s|min|h)/);
@@ -59,9 +60,9 @@ export const tests = {
     await cluster.tool("group", "seek", "late", "--topics", "trimmed", "--to-offset", 10);
     await cluster.tool("topic", "trim-prefix", "trimmed", "-o", 60, "--no-confirm");
     const page = await open(cluster.url("groups?q=late"));
-    await shows(row(page, "late"), "50 deleted unread");
+    await shows(row(page, "late"), "50 deleted before consumed");
     await link(page, "late").click();
-    await shows(page.getByRole("alert"), "50 offsets were deleted before this group has read them");
+    await shows(page.getByRole("alert"), "50 offsets were deleted before this group consumed them");
   },
 
   async "shows the members, and resets no offsets under them"({ cluster, open, allowStatus }) {
@@ -83,25 +84,26 @@ export const tests = {
     await createGroup(cluster, "readers");
     const page = await open(cluster.url("groups/readers"));
     const targets = [
-      ["The start", {}, 0],
-      ["The end", {}, 100],
-      ["A time", { "Time (UTC)": timeText(timeOf(70)) }, 70],
-      ["An offset", { Offset: 5 }, 5],
-      ["Some records away", { "Shift by": -10 }, 30],
+      ["Earliest offset", {}, 0],
+      ["Latest offset", {}, 100],
+      ["Timestamp", { "Time (UTC)": timeText(timeOf(70)) }, 70],
+      ["Specific offset", { Offset: 5 }, 5],
+      ["Relative shift", { "Shift by": -10 }, 30],
     ];
     for (const [target, values, after] of targets) {
       await commit(cluster, "readers", 40);
       await press(page, "Reset offsets");
-      await field(page, "Move to").selectOption(target);
+      await field(page, "Reset to").selectOption(target);
       await fill(dialog(page), values);
       await preview(page);
       await becomes(() => column(table(page, "Result"), "New offset"), [String(after)]);
-      assert.deepEqual(await column(table(page, "Result"), "Prior offset"), ["40"]);
+      assert.deepEqual(await column(table(page, "Result"), "Current offset"), ["40"]);
       await checkChange(page, cluster, {
         verb: "Reset offsets",
+        leads: `Move readers ${after < 40 ? "back" : "forward"} by ${Math.abs(after - 40)} offsets in 1 partition.`,
         look: () => committedOf(cluster, "readers"),
         after,
-        then: () => becomes(() => column(table(page, "Offsets"), "Committed"), [String(after)]),
+        then: () => becomes(() => column(table(page, "Offsets"), "Committed offset"), [String(after)]),
         undo: () => commit(cluster, "readers", 40),
       });
     }
@@ -117,6 +119,7 @@ export const tests = {
     await fill(dialog(page), { Topics: "former" });
     await checkChange(page, cluster, {
       verb: "Delete offsets",
+      leads: "Delete the offsets of moved in 1 partition.",
       says: ["auto.offset.reset"],
       look: async () => (await cluster.json("group", "describe", "moved"))[0].offsets.map(({ topic }) => topic),
       after: ["orders"],
@@ -147,10 +150,57 @@ export const tests = {
     await fill(page, { [`Type ${name} to confirm`]: name });
     await checkChange(page, cluster, {
       verb: "Delete group",
+      leads: `Delete the group ${name} and its offsets in 1 partition.`,
       look: async () => (await cluster.json("group", "list")).some(({ group }) => group === name),
       after: false,
       then: () => loaded(page, "Groups"),
       undo: () => createGroup(cluster, name),
     });
+  },
+
+  async "shows the locks and delivery counts of a share group, and leads to its dead-letter records"({
+    cluster,
+    open,
+  }) {
+    await createOrders(cluster, "jobs", 10);
+    await cluster.createTopic("dlq.jobs", "-p", 1, "-c", "errors.deadletterqueue.group.enable=true");
+    const configs = ["errors.deadletterqueue.topic.name=dlq.jobs", "share.record.lock.duration.ms=60000"];
+    await cluster.tool("config", "set", "--group", "printers", ...configs);
+    await withShareMember(cluster, "printers", "jobs", async ({ fetch, release, reject }) => {
+      const page = await open(cluster.url("groups/printers"));
+      const panel = region(page, "Records in flight");
+      await shows(panel, /Locked by members\s*0/, /Highest delivery count\s*–/, "after 60 s", "dlq.jobs");
+      await fetch();
+      await reject(0, 0);
+      await release(3, 4);
+      await shows(panel, /Locked by members\s*7/, /Awaiting redelivery\s*2/, /Highest delivery count\s*1 of 5/);
+      await fetch();
+      await shows(panel, /Locked by members\s*9/, /Highest delivery count\s*2 of 5/);
+      assert.deepEqual(await column(table(page, "Offsets"), "Locked"), ["9"]);
+      await link(page, "2 (offset 3)").click();
+      await shows(chosenRecord(page), "key-3");
+      await page.goBack();
+      await link(page, "Dead-letter records").click();
+      await shows(region(page, "From jobs"), "1 record");
+    });
+  },
+
+  async "does not show the locks of a broker that does not respond as 0"({ cluster, open }) {
+    await cluster.tool("group", "seek", "unheard", "--share", "--topics", "orders", "--to", "start");
+    const page = await open(cluster.url("groups"));
+    const json = { result: [], command: null, notes: [], warnings: [], failures: ["broker 2: timed out"] };
+    await page.route(/in-flight/, (route) => route.fulfill({ json }));
+    await link(page, "unheard").click();
+    await shows(region(page, "Records in flight"), "Some data is missing", /Locked by members\s*–/);
+    assert.deepEqual(await column(table(page, "Offsets"), "Locked"), ["–"]);
+  },
+
+  async "reports a missing dead-letter topic before a record has failed"({ cluster, open }) {
+    await cluster.tool("group", "seek", "careless", "--share", "--topics", "orders", "--to", "end");
+    await cluster.tool("config", "set", "--group", "careless", "errors.deadletterqueue.topic.name=dlq.absent");
+    const page = await open(cluster.url("groups?q=careless"));
+    await shows(row(page, "careless"), "Cannot write dead-letter records", "dlq.absent");
+    await link(page, "careless").click();
+    await shows(region(page, "Status of the group"), "Cannot write dead-letter records", "dlq.absent");
   },
 };

@@ -55,7 +55,7 @@ export const tests = {
     assert.doesNotMatch(await page.content(), /a secret value/);
     assert.equal(await dialog(page).count(), 0);
     await link(page, "Partitions").click();
-    await shows(row(page, "1 leads"), "In sync");
+    await shows(row(page, "1 (leader)"), "In sync");
   },
 
   async "offers no export or download while they are turned off"({ stage, open }) {
@@ -64,7 +64,7 @@ export const tests = {
     await cluster.produce("kept", ["x".repeat(100_000)]);
     const page = await open(cluster.url("topics/kept/records?record=0-0"));
     await shows(page.getByRole("banner"), "Node 1");
-    await shows(chosenRecord(page), "Downloads are turned off");
+    await shows(chosenRecord(page), "Downloads are disabled");
     assert.equal(await page.getByRole("button", { name: /Export|Download/ }).count(), 0);
   },
 
@@ -90,7 +90,7 @@ export const tests = {
       ["access/rules", "User:vera"],
     ]) {
       await page.goto(cluster.url(view));
-      await shows(page.getByRole("banner"), "vera may view");
+      await shows(page.getByRole("banner"), "vera (role: view)");
       await shows(page.getByRole("main"), words);
       assert.deepEqual(await page.getByRole("button", { name: changes }).allTextContents(), [], view);
     }
@@ -101,7 +101,7 @@ export const tests = {
     const page = await open(`${cluster.url()}healthz`);
     await page.goto(cluster.url().replace("//", "//vera:viewing@"));
     await page.goto(cluster.url("topics"));
-    await shows(page.getByRole("banner"), "vera may view");
+    await shows(page.getByRole("banner"), "vera (role: view)");
     const refusal = page.waitForResponse((answer) => answer.request().isNavigationRequest());
     await press(page, "Log out");
     assert.equal((await refusal).status(), 401);
@@ -113,7 +113,7 @@ export const tests = {
     const page = await open(cluster.url("topics"), as("vera", "viewing"));
     await press(page, "Switch user");
     await logIn(page, "otto", "a guess");
-    await shows(dialog(page, "Log in").getByRole("alert"), "The user or the password is wrong");
+    await shows(dialog(page, "Log in").getByRole("alert"), "The user name or password is incorrect");
     await logIn(page, "otto", "operating");
     await press(page, "Create topic");
     await fill(dialog(page), { Name: "wanted" });
@@ -138,11 +138,11 @@ export const tests = {
     allowStatus(401, AFTER_WRONG_LOGIN);
     const cluster = await startCluster(stage, { "admin.users.operate": "otto:operating" });
     const page = await open(cluster.url("topics"), as("otto", "operating"));
-    await shows(page.getByRole("banner"), "otto may operate");
+    await shows(page.getByRole("banner"), "otto (role: operate)");
     cluster.reload({ "admin.users.operate": "olga:operating" });
     await shows(dialog(page, "Log in"), "no longer valid");
     await press(dialog(page, "Log in"), "Cancel");
-    await shows(page.getByRole("banner"), "Your login has ended");
+    await shows(page.getByRole("banner"), "Your session has ended");
   },
 
   async "a login expires in the middle of a change"({ cluster, open, allowStatus }) {

@@ -27,6 +27,7 @@ async function checkEmptying({ cluster, open }, verb, complete) {
   await fill(page, { "Type 2 to confirm": 2 });
   await checkChange(page, cluster, {
     verb,
+    leads: "Move 1 replica from broker 2 to ",
     says: ["orders"],
     look: async () => (await partitionOf(cluster)).replicas,
     after: [1],
@@ -45,7 +46,7 @@ export const tests = {
     await press(page, "Elect leaders");
     await checkChange(page, cluster, {
       verb: "Elect",
-      says: ["orders"],
+      leads: "Elect the preferred leader for 1 partition of orders.",
       look: async () => (await partitionOf(cluster)).leader,
       after: 2,
       undo: leadFromSecondPlace,
@@ -53,7 +54,7 @@ export const tests = {
   },
 
   "replaces a broker": (given) =>
-    checkEmptying(given, "Replace", (page) => field(page, "Successor").selectOption("Broker 1")),
+    checkEmptying(given, "Replace", (page) => field(page, "Replacement broker").selectOption("Broker 1")),
 
   "decommissions a broker": (given) => checkEmptying(given, "Decommission"),
 };

@@ -54,6 +54,6 @@ export const tests = {
     const page = await open(`${proxy}#/topics`, LOGIN);
     await loaded(page, "Topics");
     cluster.kill(1);
-    await shows(region(page, "Topics"), "This is the last known state", "status 502", "orders");
+    await shows(region(page, "Topics"), "Showing the last known state", "status 502", "orders");
   },
 };

@@ -66,7 +66,7 @@ export const tests = {
     const page = await open(cluster.url("schemas"));
     await becomes(() => column(table(page, "Subjects"), "Type"), ["Protobuf", "Avro"]);
     await link(page, "orders-value").click();
-    await shows(group(page, "Text of the schema"), '"name": "note"', "<img src=x>");
+    await shows(group(page, "Schema text"), '"name": "note"', "<img src=x>");
     await press(page, "Changes");
     await shows(group(page, "Changes").getByRole("insertion"), '"name": "note"');
     await page.getByRole("link", { name: /^Version 1/ }).click();
@@ -82,15 +82,15 @@ export const tests = {
     await becomes(() => listed(page, "Offset"), ["0"]);
     await link(chosenRecord(page), "Schema 1").click();
     await loaded(page, "orders-value");
-    await shows(region(page, "Version 1"), "Avro · id 1");
+    await shows(region(page, "Version 1"), "Avro · ID 1");
   },
 
   async "says why a record is not decoded"({ cluster, open }) {
     const page = await open(cluster.url("topics/odd/records?record=0-0"));
-    await shows(chosenRecord(page), "Not decoded by schema 999", "look like Protobuf");
+    await shows(chosenRecord(page), "Could not decode with schema 999", "look like Protobuf");
     await shows(group(chosenRecord(page), "Value"), /"1": 150/);
     await press(page, "Show offset 1 of partition 0");
-    await shows(chosenRecord(page), "Not decoded by schema 2", "note", "00 00 00 00 02 0e 7e");
+    await shows(chosenRecord(page), "Could not decode with schema 2", "note", "00 00 00 00 02 0e 7e");
   },
 
   async "sends the original bytes again, or changed JSON by the latest schema"({ cluster, open }) {
@@ -100,7 +100,7 @@ export const tests = {
     const [first, , copy] = await cluster.records("orders");
     assert.deepEqual({ ...copy, offset: 0, timestamp: first.timestamp }, first);
     await press(page, "Send again");
-    await field(dialog(page), "Value as").selectOption("By schema");
+    await field(dialog(page), "Value format").selectOption("Schema");
     assert.equal(await field(dialog(page), "Value").inputValue(), '{"id":9223372036854775807}');
     await fill(dialog(page), { Value: '{"id": 8, "note": "new"}' });
     await press(page, "Preview");
@@ -113,11 +113,11 @@ export const tests = {
     allowStatus(400, /\/records/);
     const page = await open(cluster.url("topics/bids"));
     await press(page, "Produce");
-    await becomes(() => field(dialog(page), "Value as").inputValue(), "schema");
+    await becomes(() => field(dialog(page), "Value format").inputValue(), "schema");
     await fill(dialog(page), { Value: '{"buyer": "anna"}' });
     await press(page, "Preview");
     await shows(dialog(page).getByRole("alert"), "cannot be encoded", "buyer");
-    await fill(dialog(page), { "Message of the value": "Win" });
+    await fill(dialog(page), { "Value message type": "Win" });
     await preview(page);
     await apply(page, "Send record");
     await becomes(() => listed(page, "Value"), ['{"buyer": "anna"}']);
@@ -139,6 +139,7 @@ export const tests = {
     await fill(dialog(page), { Schema: orderOf(ID, NOTE) });
     await checkChange(page, cluster, {
       verb: "Register",
+      leads: "Register a new version of a b/c.",
       look: async () => (await versionsOf(cluster, "a b/c")).length,
       after: 2,
       then: () => shows(region(page, "Version 2"), "note"),
@@ -154,6 +155,7 @@ export const tests = {
     await field(dialog(page), "Compatibility").selectOption("FULL");
     await checkChange(page, cluster, {
       verb: "Change compatibility",
+      leads: "Change the compatibility of old from BACKWARD to FULL.",
       look: async () => (await cluster.json("schema", "config", "old")).value,
       after: "FULL",
       undo: () => cluster.tool("schema", "config", "old", "--reset"),

@@ -85,7 +85,7 @@ async function signOn(page, user, prompt) {
   await link(dialog(page, "Log in"), "Log in with single sign-on").click();
   await shows(page.getByRole("main"), `Prompt: ${prompt}`);
   await link(page, user).click();
-  await shows(page.getByRole("banner"), `${user} may`);
+  await shows(page.getByRole("banner"), `${user} (role:`);
 }
 
 export const tests = {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { startCluster } from "../harness/cluster.mjs";
 import { range } from "../harness/data.mjs";
 import { button, checkChange, column, dialog, field, fill, link, loaded } from "../harness/page.mjs";
-import { press, preview, region, row, shows, table } from "../harness/page.mjs";
+import { press, preview, region, row, shows, summary, table, warnings } from "../harness/page.mjs";
 import { becomes } from "../harness/wait.mjs";
 
 export const setUp = async (stage) => ({ cluster: await startCluster(stage) });
@@ -31,7 +31,7 @@ export const tests = {
     await fill(dialog(page), { Name: "orders", Partitions: 3, Settings: "retention.ms=86400000" });
     await checkChange(page, cluster, {
       verb: "Create topic",
-      says: ["orders"],
+      leads: "Create the topic orders with 3 partitions and replication factor 1.",
       look: async () =>
         (await cluster.topics()).includes("orders") && [
           (await cluster.partitions("orders")).length,
@@ -56,7 +56,7 @@ export const tests = {
     assert(await create.isDisabled());
     await preview(page);
     assert(await create.isEnabled());
-    await fill(dialog(page), { Replicas: 5 });
+    await fill(dialog(page), { "Replication factor": 5 });
     assert(await create.isDisabled());
     await press(page, "Preview");
     await shows(dialog(page).getByRole("alert"), "The dry run failed", "INVALID_REPLICATION_FACTOR");
@@ -86,6 +86,7 @@ export const tests = {
     await fill(dialog(page), { "retention.ms": largest });
     await checkChange(page, cluster, {
       verb: "Change setting",
+      leads: `Change retention.ms for kept from 604800000 (7 d) to ${largest}.`,
       says: [`retention.ms would change from 604800000 (7d) to ${largest}`],
       look,
       after: largest,
@@ -95,6 +96,7 @@ export const tests = {
     await press(page, "Reset retention.ms");
     await checkChange(page, cluster, {
       verb: "Reset setting",
+      leads: "Remove the override of retention.ms for kept",
       look,
       after: usual,
       undo: () => cluster.tool("config", "set", "--topic", "kept", `retention.ms=${largest}`),
@@ -106,9 +108,10 @@ export const tests = {
     await cluster.produce("growing", ["a", "b"]);
     const page = await open(cluster.url("topics/growing/partitions"));
     await press(page, "Add partitions");
-    await fill(dialog(page), { "Partitions in total": 3 });
+    await fill(dialog(page), { "Total partitions": 3 });
     await checkChange(page, cluster, {
       verb: "Add partitions",
+      leads: "Add 2 partitions to growing, for a total of 3.",
       look: async () => (await cluster.partitions("growing")).length,
       after: 3,
       async then() {
@@ -127,11 +130,12 @@ export const tests = {
     await cluster.createTopic("doomed");
     const page = await open(cluster.url("topics/doomed"));
     await press(page, "Delete");
-    await shows(region(page, "Dry run"), "Nothing has changed yet");
+    await shows(summary(page), "Nothing has changed yet");
     assert(await button(page, "Delete topic").isDisabled());
     await fill(page, { "Type doomed to confirm": "doomed" });
     await checkChange(page, cluster, {
       verb: "Delete topic",
+      leads: "Delete the topic doomed, with 1 partition and no records on disk.",
       look: async () => (await cluster.topics()).includes("doomed"),
       after: false,
       then: () => loaded(page, "Topics"),
@@ -139,18 +143,18 @@ export const tests = {
     });
   },
 
-  async "does not delete a topic that was created anew after the dry run"({ cluster, open, allowStatus }) {
+  async "does not delete a topic that was recreated after the dry run"({ cluster, open, allowStatus }) {
     allowStatus(404, /v1\/topics\/reborn/);
     allowStatus(409, /v1\/topics\/reborn/);
     await cluster.createTopic("reborn");
     const page = await open(cluster.url("topics/reborn"));
     await press(page, "Delete");
-    await shows(region(page, "Dry run"), "Nothing has changed yet");
+    await shows(summary(page), "Nothing has changed yet");
     await cluster.tool("topic", "delete", "reborn");
     await cluster.createTopic("reborn");
     await fill(page, { "Type reborn to confirm": "reborn" });
     await press(dialog(page), "Delete topic");
-    await shows(dialog(page).getByRole("alert"), "The change failed", "created anew");
+    await shows(dialog(page).getByRole("alert"), "The change failed", "recreated");
     assert((await cluster.topics()).includes("reborn"));
   },
 
@@ -167,7 +171,7 @@ export const tests = {
   async "says that a topic does not exist"({ cluster, open, allowStatus }) {
     allowStatus(404, /topics\/absent\//);
     const page = await open(cluster.url("topics/absent"));
-    await shows(page.getByRole("main"), "There is no such topic");
+    await shows(page.getByRole("main"), "This topic does not exist");
   },
 
   async "opens a topic that has the name of a route"({ cluster, open }) {
@@ -193,5 +197,19 @@ export const tests = {
     await becomes(shown, names.slice(10).reverse());
     await fill(page, { "Search topics": "none of them" });
     await shows(region(page, "Topics"), "Nothing matches");
+  },
+
+  async "a dialog leads with its effect, shows the warnings that apply, and folds the rest"({ cluster, open }) {
+    await cluster.createTopic("read");
+    await cluster.produce("read", range(0, 20));
+    const page = await open(cluster.url("topics/read"));
+    await press(page, "Delete");
+    await shows(summary(page), "Delete the topic read, with 1 partition and up to 20 records on disk.");
+    assert.deepEqual(await warnings(page), []);
+    assert(await dialog(page).getByText("tributary topic delete read").isHidden());
+    await cluster.tool("group", "seek", "latecomers", "--topics", "read", "--to-offset", 5);
+    await preview(page, "latecomers");
+    assert.match((await warnings(page)).join("|"), /^[^|]*latecomers[^|]*$/);
+    assert(await dialog(page).getByText("tributary topic delete read").isVisible());
   },
 };

@@ -25,11 +25,12 @@ export const tests = {
     await cluster.openTransaction("billing-1", "payments");
     const page = await open(cluster.url("transactions"));
     await shows(row(page, "billing-1"), "Ongoing", "payments-0");
-    await shows(region(page, "Hanging"), "No transaction hangs");
+    await shows(region(page, "Hanging"), "No hanging transactions");
     await press(page, "Abort the transaction of billing-1");
     await fill(page, { "Type billing-1 to confirm": "billing-1" });
     await checkChange(page, cluster, {
       verb: "Abort transaction",
+      leads: "Abort the transaction of billing-1 and discard its records in 1 partition.",
       look: async () => (await cluster.json("txn", "list", "-t", "payments")).transactions.map(({ state }) => state),
       after: [],
       then: () => shows(region(page, "Open"), "No transaction is open"),
@@ -45,7 +46,7 @@ export const tests = {
     await becomes(() => listed(page, "Value"), ["before"]);
     await shows(region(page, "Records"), "Not scanned", /transaction/);
     await press(page, "Options");
-    await field(page, "Only committed records").uncheck();
+    await field(page, "Committed records only").uncheck();
     await becomes(() => listed(page, "Value"), ["uncommitted", "before"]);
   },
 
@@ -60,7 +61,7 @@ export const tests = {
     await press(page, "Abort the transaction of blocked-0");
     await fill(page, { "Type blocked-0 to confirm": "blocked-0" });
     await apply(page, "Abort transaction");
-    await shows(region(page, "Hanging"), "No transaction hangs");
+    await shows(region(page, "Hanging"), "No hanging transactions");
     await becomes(() => cluster.values("blocked", "--read-committed"), ["behind it"]);
   },
 };
