@@ -186,23 +186,44 @@ std::string narrowed(const std::string& filter, const std::string& condition) {
   return filter.empty() ? condition : fmt::format("({}) and {}", filter, condition);
 }
 
-// Returns how many bare letters the operator has chosen, and where the first is. Empty if there is none.
-Result<std::string> find_bare_letters(Session& session, const ReplayOptions& options,
-                                      const ReplayPlan& plan) {
-  const std::string text = narrowed(options.filter, bare_letter_condition());
+struct Matches {
+  int64_t count = 0;
+  std::string first = {};  // where it is
+};
+
+Result<Matches> find_matches(Session& session, const ReplayPlan& plan, const std::string& text) {
   TRIBUTARY_ASSIGN(const link::Filter filter, link::Filter::compile(text));
-  int64_t letters = 0;
-  std::string first;
+  Matches found;
   for (BatchRange& range : ranges_of(plan)) {
     range.filter = text;
     TRIBUTARY_ASSIGN(const FilterCount count, count_kept(session, range, filter, plan.definition.times));
-    if (letters == 0)
-      first = fmt::format("partition {}, offset {}", range.partition.second, count.first_kept);
-    letters += static_cast<int64_t>(count.kept);
+    if (found.count == 0)
+      found.first = fmt::format("partition {}, offset {}", range.partition.second, count.first_kept);
+    found.count += static_cast<int64_t>(count.kept);
   }
-  if (letters == 0) return "";
+  return found;
+}
+
+// Returns how many bare letters the operator has chosen, and where the first is. Empty if there is none.
+Result<std::string> find_bare_letters(Session& session, const ReplayOptions& options,
+                                      const ReplayPlan& plan) {
+  TRIBUTARY_ASSIGN(const Matches bare,
+                   find_matches(session, plan, narrowed(options.filter, bare_letter_condition())));
+  if (bare.count == 0) return "";
   return fmt::format("{} without a key or value cannot be sent back, such as {}: {}",
-                     number_of(letters, "dead-letter record"), first, kWhyLettersAreBare);
+                     number_of(bare.count, "dead-letter record"), bare.first, kWhyLettersAreBare);
+}
+
+// A group that reads several topics has one dead-letter topic for all. Topic names need no escaping.
+void warn_of_other_origins(Session& session, const ReplayOptions& options, const ReplayPlan& plan) {
+  const std::string origin = fmt::format(R"(header("{}"))", kShareLetterHeader);
+  const auto others = find_matches(
+      session, plan,
+      narrowed(options.filter, fmt::format(R"({0} exists and {0} != "{1}")", origin, plan.into)));
+  if (!others || others->count == 0) return;
+  session.report.warn(fmt::format(
+      R"(the replay includes {0} that did not come from {1}, such as {2}; to replay only those of {1}, use --filter '{3} == "{1}"')",
+      number_of(others->count, "dead-letter record"), plan.into, others->first, origin));
 }
 
 // After a success, people empty the topic of dead letters. So a letter that is left out is a failure.
@@ -332,6 +353,16 @@ bool is_replayed(const LinkStatus& link, size_t copies) {
   return done.size() == copies;
 }
 
+// The brokers' counters restart when a partition gets a new leader, so a count of 0 has to be confirmed.
+bool has_matched_nothing(Session& session, const ReplayPlan& plan, const LinkStatus& link) {
+  const auto has_kept = [](const LinkPartition& one) { return one.kept.value_or(0) > 0; };
+  if (std::ranges::any_of(link.partitions, has_kept)) return false;
+  const auto defined = link::parse_link(link.name, json_text(link.definition));
+  if (!defined || defined->flows.front().filter.empty()) return false;
+  const auto matches = find_matches(session, plan, defined->flows.front().filter);
+  return matches && matches->count == 0;
+}
+
 void note_open_transaction(Report& report, const PartitionId& id, Offset offset) {
   report.warn(fmt::format(
       "partition {} is waiting for an open transaction at offset {}; see tributary txn list -t {}", id.second,
@@ -394,10 +425,13 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   } else if (!options.filter.empty() && options.counts_matches) {
     TRIBUTARY_TRY(count_matching(session, options, plan));
   }
-  comment_on_parts(session, options, plan);
+  comment_on_parts(session, given, plan);
   if (const auto warning = has_letters ? compacted_letters_warning(session, options.topic) : std::nullopt)
     session.report.warn(*warning);
-  if (has_letters && (options.counts_matches || !options.dry_run)) report_bare_letters(session, given, plan);
+  if (has_letters && (options.counts_matches || !options.dry_run)) {
+    report_bare_letters(session, given, plan);
+    warn_of_other_origins(session, options, plan);
+  }
   if (plan.link && !options.wait) {
     session.report.note(
         fmt::format("the brokers are copying the records; 'link describe {0}' shows the progress. When all "

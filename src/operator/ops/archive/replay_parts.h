@@ -11,6 +11,9 @@ std::vector<wire::ArchiveNotes::Gap> add_gaps(ReplayPart& part, const wire::Arch
 // some that are not done.
 bool is_replayed(const LinkStatus& link, size_t copies);
 
+// Returns whether a finished replay has a filter, and no record has passed it.
+bool has_matched_nothing(Session& session, const ReplayPlan& plan, const LinkStatus& link);
+
 // Only committed records are copied, so the brokers wait for these transactions.
 void note_open_transaction(Report& report, const PartitionId& id, Offset offset);
 

@@ -32,7 +32,8 @@ KeyHash hash_for(Session& session, const ReplayOptions& options, const TopicInfo
 }
 
 std::string describe_source_rule(size_t sources, int32_t partitions) {
-  if (std::cmp_less_equal(sources, partitions)) return "the same partition number as in the source topic";
+  if (std::cmp_less_equal(sources, partitions))
+    return "the same partition number as in the topic that is replayed";
   return fmt::format("its source partition number modulo {}", partitions);
 }
 

@@ -118,6 +118,8 @@ Status finish_replay(Session& session, ReplayPlan& plan) {
         fmt::format("{} offsets are neither in the topic nor in the archive; all others are copied", lost));
   } else if (!unparsable.empty() || plan.leaves_letters_out) {
     session.report.note("the other records are copied");
+  } else if (has_matched_nothing(session, plan, link)) {
+    session.report.warn("no record was copied, because none matches; check the filter and the time range");
   } else if (plan.is_complete) {
     session.report.note("all records are copied");
   } else {

@@ -89,6 +89,17 @@ void bare_letters_are_not_sent_back(Site& site) {
   send_letters_back(site);
 }
 
+void replay_of_the_wrong_letters_is_pointed_out(Site& site) {
+  start_with_letters(site);
+  const Outcome typo = site.attempt(R"(replay dlq.jobs --into jobs --wait --filter 'value == "hwole"')");
+  says(typo, 0, {"no record was copied"});
+  EXPECT(!has(typo.errors, "all records are copied"));
+  site.tool("topic create mail -p 1");
+  says(site.attempt("replay dlq.jobs --into mail --dry-run"), 0,
+       {"1 dead-letter record that did not come from mail"});
+  EXPECT(!has(site.attempt("replay dlq.jobs --into jobs --dry-run").errors, "did not come from"));
+}
+
 void unreadable_records_fail_a_replay(Site& site) {
   site.start_alone();
   site.tool("topic create payments");
@@ -340,15 +351,14 @@ void centre_is_recovered(Site& site) {
   EXPECT(start_of(central, "workers", "eu.orders") == 70 && start_of(central, "workers", "bids") == 70);
 }
 
-const Subject kSubject("share-offsets",
-                       {SCENARIO(verbs_and_lag), SCENARIO(bare_letters_are_not_sent_back),
-                        SCENARIO(unreadable_records_fail_a_replay),
-                        SCENARIO(letters_whose_configs_are_hidden), SCENARIO(mirror_of_letters),
-                        SCENARIO(link_into_a_cluster), SCENARIO(gathering_translates),
-                        SCENARIO(group_with_members_is_left_alone), SCENARIO(failover_and_back),
-                        SCENARIO(topic_deleted_by_mistake), SCENARIO(cluster_is_lost),
-                        SCENARIO(region_is_recovered), SCENARIO(start_is_beyond_the_recovered_records),
-                        SCENARIO(centre_is_recovered)});
+const Subject kSubject(
+    "share-offsets",
+    {SCENARIO(verbs_and_lag), SCENARIO(bare_letters_are_not_sent_back),
+     SCENARIO(replay_of_the_wrong_letters_is_pointed_out), SCENARIO(unreadable_records_fail_a_replay),
+     SCENARIO(letters_whose_configs_are_hidden), SCENARIO(mirror_of_letters), SCENARIO(link_into_a_cluster),
+     SCENARIO(gathering_translates), SCENARIO(group_with_members_is_left_alone), SCENARIO(failover_and_back),
+     SCENARIO(topic_deleted_by_mistake), SCENARIO(cluster_is_lost), SCENARIO(region_is_recovered),
+     SCENARIO(start_is_beyond_the_recovered_records), SCENARIO(centre_is_recovered)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::share_offsets
