@@ -33,7 +33,10 @@ std::optional<std::string> security_refusal(std::string_view name, std::string_v
   const auto base = listener_override_base(name);
   const std::string_view key = base.empty() ? name : base;
   if (!asks_for_security(key) || is_default(key, value)) return std::nullopt;
-  return refusal(name);
+  return refusal(name) +
+         (name.ends_with("_file")
+              ? "; the suffix _file works only in YAML, so use ${file:PATH:KEY} in a properties file"
+              : "");
 }
 
 }  // namespace tributary::config

@@ -68,11 +68,12 @@ ArchiveProblems::Key ArchiveProblems::raise(Key key, const std::string& text) {
   if (std::exchange(problems_[key], text) == text) return key;
   if (allow_line(clock_.monotonic_ns(), minute_, lines_)) spdlog::error("{}", text);
   if (is_first)
-    health_.raise(
-        {health_kind(key.first), "",
-         fmt::format("the archive has a problem of type {}; 'tributary archive status' shows the details",
-                     name_of(key.first)),
-         HealthProblem::Severity::kWarning});
+    health_.raise({health_kind(key.first), "",
+                   fmt::format("{}; 'tributary archive status' shows the details",
+                               key.first == ArchiveTrouble::kHold
+                                   ? "the cluster is awaiting recovery"
+                                   : fmt::format("the archive has a problem of type {}", name_of(key.first))),
+                   HealthProblem::Severity::kWarning});
   return key;
 }
 

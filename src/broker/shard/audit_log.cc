@@ -50,7 +50,8 @@ uint64_t hash_of(const security::Caller& caller) {
 }
 
 std::string locked_out_text(std::string_view principal) {
-  return fmt::format("nodes authenticate as {}, which is not in super.users", principal);
+  return fmt::format("nodes authenticate as {}, which is not in super.users (a list separated by semicolons)",
+                     principal);
 }
 
 bool LineLimit::admits(uint64_t caller, uint64_t event, int64_t now_ms) {

@@ -81,7 +81,7 @@ std::string Planner::fault_of_source(std::span<const ChosenTopic> topics) {
                ? ""
                : "its source is this cluster itself; only flows with an end can copy from there";
   plan_.is_held = !source_.hold.value_or("").empty();
-  if (plan_.is_held) return "the source is awaiting recovery: " + *source_.hold;
+  if (plan_.is_held) return "the source is awaiting recovery, and reports: " + *source_.hold;
   const std::string key = std::string(kLinkedConfigPrefix) + link_.name, noted = setting(key);
   const std::string aim =
       fmt::format("{:08x} ", crc32c(as_bytes(json_text(nlohmann::json{link_.bootstrap, link_.cluster_id}))));

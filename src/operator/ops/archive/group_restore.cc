@@ -330,7 +330,7 @@ Status restore_groups(Session& session, const ArchiveSource& source, std::span<c
   if (const auto& ahead = restorer.left_out.groups_ahead; !ahead.empty())
     session.report.note(fmt::format(
         "these groups keep the later offsets that they have committed here: {}. If their consumers ran "
-        "during the restore, they may have skipped records; use 'group seek' to rewind them",
+        "during the restore, they may have skipped or reread records; 'group seek' changes their offsets",
         fmt::join(ahead, ", ")));
   std::set<std::string_view> groups;
   for (const RestoredOffset& one : restorer.restored)

@@ -223,7 +223,7 @@ Result<std::vector<RestoredRecords>> await_restores(Session& session, const Rest
                                                     const ArchiveSource& source, RestoreOrders& orders) {
   int64_t offsets = 0;
   for (const RestoreOrder& order : orders) offsets += order.archived.offsets;
-  session.report.note(fmt::format("waiting for the brokers; offsets to restore: {}", offsets));
+  session.report.note(fmt::format("waiting for the brokers to restore up to {} records", offsets));
   session.report.close_with(
       options.all ? "the brokers continue in the background; repeat the command to finish the restore"
                   : "the brokers continue in the background; 'link describe @archive' shows the progress");

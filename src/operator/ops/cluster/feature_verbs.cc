@@ -151,15 +151,15 @@ void tell_consequences(Report& report, const FeatureLevels& levels, const std::v
     if (level < old && !known.after_downgrade.empty()) report.footnote(std::string(known.after_downgrade));
     if (level > old && known.default_upgrade > 0) way_back += fmt::format(" {}={}", name, old);
     if (level > old && name == "metadata.version")
-      report.footnote("metadata.version cannot be lowered past a level that has changed the format");
+      report.footnote("raising metadata.version is permanent if a new level changes the metadata format");
   }
   if (way_back.empty()) return;
   report.footnote(
       "older versions cannot start with these levels. To lower them again: tributary feature downgrade" +
       way_back);
   report.footnote(
-      "a downgrade does not undo what clients have used in the meantime: older versions cannot serve "
-      "transactional IDs or groups that have used the new protocols");
+      "once clients have used a new feature, older versions cannot serve those clients, even after a "
+      "downgrade");
 }
 
 }  // namespace

@@ -92,7 +92,7 @@ std::vector<Deviation> BrokerDeviations::merged() const {
     if (ids.size() == brokers_) continue;
     one.actual = fmt::format("{} on broker{} {}", one.actual.empty() ? "missing" : one.actual,
                              ids.size() == 1 ? "" : "s", join(ids, ", "));
-    if (one.remedy == kDeployFiles) one.remedy = "a rolling restart is unfinished; " + one.remedy;
+    if (one.remedy == kDeployFiles) one.remedy = "a rolling restart or reload is unfinished; " + one.remedy;
   }
   return all;
 }

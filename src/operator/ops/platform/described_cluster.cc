@@ -94,6 +94,7 @@ std::string Deviation::text() const {
   if (actual.empty()) return fmt::format("{} is missing; {}", title_of(*this), remedy);
   if (described.empty())
     return fmt::format("{} is {}, but not in the platform file; {}", title_of(*this), actual, remedy);
+  if (described == "defined") return fmt::format("{} is {}; {}", title_of(*this), actual, remedy);
   return fmt::format("{} is {}, not {}; {}", title_of(*this), actual, described, remedy);
 }
 

@@ -110,8 +110,8 @@ void note_trimmed_records(Session& session, const std::vector<PlannedTrim>& trim
   note_unread_records(session, doomed);
   if (std::ranges::any_of(trims, [](const PlannedTrim& trim) { return trim.asked > 0; }))
     session.report.footnote(
-        "mirrors in other clusters would delete all earlier records too, even with longer retention settings "
-        "of their own");
+        "if other clusters mirror this topic, their mirrors would delete these records too, even if they "
+        "have a longer retention");
 }
 
 std::vector<TrimmedPartition> trim_partitions(Session& session, const std::vector<PlannedTrim>& trims) {

@@ -99,7 +99,7 @@ void brokers_differ(Site& site) {
   EXPECT(says(platform.run("apply"), 1, {"eu: setting log.retention.ms: deploy the rendered files"}));
   site.stop({1});
   site.start({1});
-  expect_warning(platform, "on brokers 2, 3, not 86400000; a rolling restart is unfinished");
+  expect_warning(platform, "on brokers 2, 3, not 86400000; a rolling restart or reload is unfinished");
   platform.deploy("eu");
   expect_no_difference(platform);
   platform.at("central").tool("config set --broker-defaults log.retention.ms=2000");
