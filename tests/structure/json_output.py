@@ -36,7 +36,7 @@ ROWS = """\
 `topic create` | array of {CreatedTopic}
 `topic delete` | array of {DeletedTopic}
 `topic add-partitions` | array of {NamedOutcome}
-`topic trim-prefix` | array of {TrimmedPartition deleted_offsets}
+`topic trim-prefix` | array of {TrimmedPartition}
 `config list`, `get` | array of `resource_type resource_name`, `configs` ({Setting})
 `config set`, `unset`, `topic alter-config` | array of {SettingsOutcome}
 `group list` | array of {GroupRow reason activity}; with `--lag` also `total_lag total_deleted_unread reason`

@@ -121,8 +121,10 @@ struct TrimmedPartition {
   PartitionId id;
   Offset start = -1;  // the new one; -1: unknown
   wire::ErrorCode error{};
+  std::optional<Offset> deleted_offsets = {};  // only in a dry run
 };
 Json to_json(const TrimmedPartition& partition);
+TrimmedPartition preview_of(const PlannedTrim& trim);
 // If a leader cannot be asked, the report ends early.
 std::vector<TrimmedPartition> trim_partitions(Session& session, const std::vector<PlannedTrim>& trims);
 

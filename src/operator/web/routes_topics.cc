@@ -69,10 +69,7 @@ Reply post_trim(Call& call) {
   if (!dry_run) return ops::to_json(ops::trim_partitions(call.session, trims));
   ops::note_trimmed_records(call.session, trims);
   Json planned = Json::array();
-  for (const ops::PlannedTrim& trim : trims) {
-    planned.push_back(to_json(ops::TrimmedPartition{trim.id, trim.offset}));
-    planned.back()["deleted_offsets"] = std::max<Offset>(0, trim.offset - trim.start);
-  }
+  for (const ops::PlannedTrim& trim : trims) planned.push_back(to_json(preview_of(trim)));
   return planned;
 }
 

@@ -133,7 +133,7 @@ void print_grown_topics(Output& out, const std::vector<TopicOutcome>& outcomes,
 void print_trimmed_partitions(Output& out, const std::vector<TrimmedPartition>& partitions,
                               const TopicTrimOptions&) {
   Table table({"TOPIC", "PARTITION", "NEW-START-OFFSET"});
-  for (const auto& [id, start, error] : partitions) {
+  for (const auto& [id, start, error, deleted_offsets] : partitions) {
     if (error == wire::ErrorCode::kNone)
       table.add({id.first, std::to_string(id.second), std::to_string(start)});
   }

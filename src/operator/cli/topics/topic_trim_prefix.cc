@@ -36,7 +36,7 @@ Status topic_trim_prefix(Session& session, const TrimPrefixOptions& options) {
   TRIBUTARY_ASSIGN(const auto trims, plan_trims(session, options));
   std::vector<TrimmedPartition> trimmed;
   if (options.dry_run) {
-    for (const PlannedTrim& trim : trims) trimmed.push_back({trim.id, trim.offset});
+    for (const PlannedTrim& trim : trims) trimmed.push_back(preview_of(trim));
     note_trimmed_records(session, trims);
   } else if (!trims.empty()) {
     if (!options.no_confirm) TRIBUTARY_TRY(confirm_trims(session, trims));

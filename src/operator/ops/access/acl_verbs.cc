@@ -271,7 +271,7 @@ Status add_open_uses(const std::vector<BrokerAccess>& brokers, AccessRules& rule
 
 Result<std::vector<ListedRule>> change_rules(Session& session, const std::vector<BrokerAccess>& brokers,
                                              const RuleChange& change) {
-  TRIBUTARY_ASSIGN(const auto sentences, foresee_lockouts(session, brokers, change));
+  TRIBUTARY_ASSIGN(const Lockouts foreseen, foresee_lockouts(session, brokers, change));
   const bool adds = !change.added.empty();
   const AccessRules& asked = adds ? change.added : change.removed;
   if (change.dry_run)
@@ -279,7 +279,7 @@ Result<std::vector<ListedRule>> change_rules(Session& session, const std::vector
   TRIBUTARY_ASSIGN(const AccessRules done, change.dry_run
                                                ? Result<AccessRules>(asked)
                                                : (adds ? create_rules : delete_rules)(session, asked));
-  if (!done.empty()) add_warnings(session.report, sentences);
+  if (!done.empty()) add_footnotes(session.report, foreseen.sentences, !foreseen.is_harmless);
   return as_listed(done);
 }
 

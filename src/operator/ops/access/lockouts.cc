@@ -208,8 +208,8 @@ bool covers_resource(const security::Rule& wide, const security::Rule& narrow) {
       .matches(wide);
 }
 
-Result<std::vector<std::string>> foresee_lockouts(Session& session, const std::vector<BrokerAccess>& brokers,
-                                                  const RuleChange& change) {
+Result<Lockouts> foresee_lockouts(Session& session, const std::vector<BrokerAccess>& brokers,
+                                  const RuleChange& change) {
   lockouts::Forecast forecast(change, lockouts::principals_of_nodes(brokers, change.before));
   for (const std::string& name : user_names(session.cluster()).value_or(std::vector<std::string>()))
     forecast.add_user(name);
@@ -229,6 +229,8 @@ Result<std::vector<std::string>> foresee_lockouts(Session& session, const std::v
                 forecast.harm_to_nodes() + ". Add it to super.users first, or use --force");
   }
   std::vector<std::string> lines = forecast.sentences();
+  const bool is_harmless =
+      lines.empty() && unknown.empty() && std::ranges::any_of(brokers, &BrokerAccess::shows_settings);
   if (!unknown.empty()) {
     lines.push_back(
         fmt::format("cannot determine who is locked out on {}: {}", name_brokers(unknown),
@@ -239,7 +241,7 @@ Result<std::vector<std::string>> foresee_lockouts(Session& session, const std::v
                            : "nobody would lose a permission, unless allow.everyone.if.no.acl.found is true; "
                              "the brokers do not report that setting");
   }
-  return lines;
+  return Lockouts{std::move(lines), is_harmless};
 }
 
 }  // namespace tributary::ops

@@ -21,9 +21,14 @@ struct RuleChange {
   bool force = false;
 };
 
+struct Lockouts {
+  std::vector<std::string> sentences;
+  bool is_harmless = false;  // the sentences only say that nobody is affected
+};
+
 // Returns sentences about who is locked out, and what is opened. Without `force` it fails if the nodes' own
 // user would lose rights that it needs or was given.
-Result<std::vector<std::string>> foresee_lockouts(Session& session, const std::vector<BrokerAccess>& brokers,
-                                                  const RuleChange& change);
+Result<Lockouts> foresee_lockouts(Session& session, const std::vector<BrokerAccess>& brokers,
+                                  const RuleChange& change);
 
 }  // namespace tributary::ops

@@ -85,7 +85,8 @@ Result<std::vector<std::string>> foresee_applied_lockouts(Session& session,
   if (change.added.empty() && passwords.empty()) return sentences;
   TRIBUTARY_ASSIGN(const auto brokers, read_broker_access(session.cluster(), OpenUses::kWith));
   if (!change.added.empty()) {
-    TRIBUTARY_ASSIGN(sentences, foresee_lockouts(session, brokers, change));
+    TRIBUTARY_ASSIGN(Lockouts foreseen, foresee_lockouts(session, brokers, change));
+    sentences = std::move(foreseen.sentences);
   }
   std::vector<std::string> users;
   for (const auto& [user, password] : passwords) {

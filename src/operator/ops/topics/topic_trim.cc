@@ -71,10 +71,16 @@ Status send_trims(Session& session, const std::vector<PlannedTrim>& trims,
 }  // namespace
 
 Json to_json(const TrimmedPartition& partition) {
-  return {{"topic", partition.id.first},
-          {"partition", partition.id.second},
-          {"start_offset", null_if_negative(partition.start)},
-          {"error", error_json(partition.error)}};
+  Json json = {{"topic", partition.id.first},
+               {"partition", partition.id.second},
+               {"start_offset", null_if_negative(partition.start)},
+               {"error", error_json(partition.error)}};
+  if (partition.deleted_offsets) json["deleted_offsets"] = *partition.deleted_offsets;
+  return json;
+}
+
+TrimmedPartition preview_of(const PlannedTrim& trim) {
+  return {trim.id, trim.offset, wire::ErrorCode::kNone, std::max<Offset>(0, trim.offset - trim.start)};
 }
 
 Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOptions& options) {
