@@ -33,12 +33,15 @@ Status read_offsets_topic(Cluster& cluster, const OffsetsTopic& kind, const Meta
   TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(cluster, log, kEarliest));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(cluster, log, kLatest));
   const TopicInfo& topic = log.topics.front();
+  const auto unreadable = [&](wire::ErrorCode error) {
+    return fail(error == wire::ErrorCode::kUnknownTopicOrPartition ? Errc::kNotFound : Errc::kBusy,
+                fmt::format("cannot read {}: {}", topic.name, wire::error_name(error)));
+  };
+  if (topic.partitions.empty()) return unreadable(topic.error);
   for (const PartitionInfo& partition : topic.partitions) {
     const PartitionId id{topic.name, partition.index};
     for (const wire::ErrorCode error : {starts.at(id).error, ends.at(id).error}) {
-      if (error != wire::ErrorCode::kNone)
-        return fail(Errc::kBusy, fmt::format("cannot read {} partition {}: {}", id.first, id.second,
-                                             wire::error_name(error)));
+      if (error != wire::ErrorCode::kNone) return unreadable(error);
     }
     TRIBUTARY_TRY(read_batches(cluster, {id, partition.leader, starts.at(id).offset, ends.at(id).offset},
                                [&](const wire::BatchView& batch) {

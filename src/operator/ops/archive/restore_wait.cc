@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "tributary/link/hold.h"
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/links.h"
@@ -108,7 +109,12 @@ Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order) {
   TRIBUTARY_ASSIGN(const Metadata topic, session.cluster().metadata(std::vector{order.into}));
   TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(session.cluster(), topic, kEarliest));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), topic, kLatest));
-  if (ends.empty())
+  // Another recovery deletes this one's temporary topics when it finishes first.
+  const auto is_unknown = [](const auto& one) {
+    return one.second.error == wire::ErrorCode::kUnknownTopicOrPartition;
+  };
+  if (ends.empty() || (order.into.starts_with(link::kSideTopicPrefix) &&
+                       (std::ranges::any_of(starts, is_unknown) || std::ranges::any_of(ends, is_unknown))))
     return fail(Errc::kNotFound, fmt::format("{} was deleted during its restore", order.into));
   RestoredRecords records;
   for (const auto& [id, end] : ends) {
