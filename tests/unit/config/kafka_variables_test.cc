@@ -96,7 +96,7 @@ TEST_F(KafkaVariables, ThatContradictEachOther_AreRefused) {
                                {"KAFKA_CFG_NODE_ID", "1"},
                                {"KAFKA_AUTHORIZER_CLASS_NAME", "A"},
                                {"KAFKA_CFG_AUTHORIZER_CLASS_NAME", ""}})),
-              testing::StartsWith("KAFKA_CFG_AUTHORIZER_CLASS_NAME: KAFKA_AUTHORIZER_CLASS_NAME gives"));
+              testing::StartsWith("KAFKA_CFG_AUTHORIZER_CLASS_NAME: KAFKA_AUTHORIZER_CLASS_NAME sets"));
 }
 
 TEST_F(KafkaVariables, WithoutEffect_AreNamed) {

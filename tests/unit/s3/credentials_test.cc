@@ -161,9 +161,10 @@ TEST(RoleCredentials, Errors_NameTheService) {
   const auto missing = source();
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, Errc::kInvalidArgument);
-  EXPECT_EQ(missing.error().message, service.url() +
-                                         "/latest/meta-data/iam/security-credentials/ answered 404: does "
-                                         "this machine or container have a role?");
+  EXPECT_EQ(missing.error().message,
+            service.url() +
+                "/latest/meta-data/iam/security-credentials/ responded with 404: does "
+                "this machine or container have a role?");
   EXPECT_EQ(text_of(source()), "the role credentials service responded without credentials");
 }
 

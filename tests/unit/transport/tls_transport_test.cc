@@ -143,7 +143,7 @@ TEST_P(TlsTransportTest, ChecksTheServersHost) {
     EXPECT_TRUE(Link(*server(), *client(versioned()), host).works()) << host;
   for (const char* host : {"other", "127.0.0.2", "node"})
     EXPECT_THAT(Link(*server(), *client(versioned()), host).client_error(),
-                HasSubstr("names localhost, 127.0.0.1, ::1"));
+                HasSubstr("lists localhost, 127.0.0.1, ::1"));
   EXPECT_FALSE(Link(*server(), *client(versioned()), "").works());
   Pairs any_host = versioned({{"ssl.endpoint.identification.algorithm", ""}});
   EXPECT_TRUE(Link(*server(), *client(any_host), "other").works());

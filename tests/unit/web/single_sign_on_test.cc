@@ -93,7 +93,7 @@ TEST_F(SignOnTest, Claims_DecideTheRoleOrTheRefusal) {
       {{{"groups", Claims::array({"staff", "sre"})}}, "ann operates"},
       {{{"groups", nullptr}}, "ann operates"},
       {{{"groups", nullptr}, {"sub", "bob"}}, "does not describe the user"},
-      {{{"groups", "guests"}}, "ann has no role: the claim groups has [guests]"},
+      {{{"groups", "guests"}}, "ann has no role: the claim groups contains [guests]"},
       {{{"nonce", "old"}}, "nonce"},
       {{{"nonce", nullptr}}, "nonce"},
       {{{"aud", "other"}}, "audience"},

@@ -21,7 +21,8 @@ void form_with_orders(Site& site) {
 void shorter_retention_is_counted(Site& site) {
   form_with_orders(site);
   const Words loss = {
-      "topic orders: records older than 1min would be deleted; that is up to 100 of 120 records now",
+      "topic orders: records older than 1min would be deleted; this currently affects up to 100 of 120 "
+      "records",
       "group billing has not read 70 of these records in topic orders"};
   const Outcome shorter = site.attempt("topic alter-config orders --set retention.ms=1m --dry-run");
   says(shorter, 0, loss);
@@ -232,7 +233,7 @@ void check_asks_all_brokers(Site& site) {
   site.start({3});
   EVENTUALLY(has(site.via(1).attempt("{}", check).output, "allowed on broker 3"));
   says(site.via(2).attempt("{}", check), 1,
-       {"the brokers disagree", "allow.everyone.if.no.acl.found=true at broker 3"});
+       {"the brokers disagree", "allow.everyone.if.no.acl.found=true on broker 3"});
 }
 
 // Node 4 takes no login, so it refuses the tool.

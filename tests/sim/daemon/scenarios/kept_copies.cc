@@ -91,7 +91,7 @@ void retention_of_an_operator_stays(Site& site) {
   EXPECT(platform.setting("retention.ms") == "60480000000" &&
          platform.centre.partition("eu.orders").start == 0);
   EXPECT(says(platform.centre.attempt("topic alter-config eu.orders --set segment.ms=1d"), 0,
-              {"sets segment.ms back"}));
+              {"reverts segment.ms"}));
   platform.centre.tool("topic alter-config eu.orders --delete retention.ms");
   EVENTUALLY(platform.setting("retention.ms") == "3600000");
 }
@@ -105,7 +105,7 @@ void shorter_retention_is_announced(Site& site) {
   EXPECT(says(platform.run("apply"), 1, {"this would delete records of eu.orders", "100 records"}));
   platform.cluster("eu")["settings"]["log.retention.ms"] = "1d";
   EXPECT(says(platform.run("render", "--dir out"), 0,
-              {"retention_ms of flow whole", "log.retention.ms goes from 3d to 1d"}));
+              {"retention_ms of flow whole", "log.retention.ms changes from 3d to 1d"}));
   Json definition = platform.centre.json("link describe eu").at("definition");
   definition["flows"][1]["retention_ms"] = "2h";
   std::ofstream("link.json") << definition.dump();

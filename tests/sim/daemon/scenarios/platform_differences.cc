@@ -82,7 +82,7 @@ void apply_leaves_another_cluster_alone(Site& site) {
   platform.begin();
   platform.cluster("eu")["id"] = "MkU3OEVBNTcwNTJENDM2Qg";
   platform.cluster("eu")["topics"]["late"] = platform.cluster("central")["topics"]["late"] = Json::object();
-  EXPECT(says(platform.run("apply"), 1, {"eu: the cluster at this address has the ID"}));
+  EXPECT(says(platform.run("apply"), 1, {"eu: the cluster at its address has ID"}));
   EXPECT(!has(platform.at("eu").tool("topic list"), "late"));
   EVENTUALLY(has(platform.at("central").tool("topic list"), "late"));
 }

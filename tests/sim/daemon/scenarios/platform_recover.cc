@@ -59,7 +59,7 @@ void region(Site& site) {
   EXPECT(eu.read("orders") == Words(Range{500, 510}) &&
          has(eu.attempt("archive status").errors, "started empty"));
   const Outcome done = platform.run("recover", "eu --output json");
-  says(done, 0, joined(losses, {"the link eu -> central runs"}));
+  says(done, 0, joined(losses, {"the link eu -> central is running"}));
   const Json last = done.json().at("partitions").back();
   EXPECT(last.at("topic") == "orders" && last.at("end_offset") == 100 &&
          last.at("archived_until").is_string());
@@ -212,7 +212,7 @@ void centre(Site& site) {
   for (const char* topic : {"orders", "bids"}) eu.produce(topic, Range{100, 120});
   platform.start_empty("central");
   central.produce("bids", {"own"});
-  says(platform.run("recover", "central"), 0, {"the link eu -> central runs"});
+  says(platform.run("recover", "central"), 0, {"the link eu -> central is running"});
   central.expect_records("eu.orders", Range{0, 120});
   EVENTUALLY(platform.values("central", "bids") == sorted(joined(Range{0, 120}, {"own"})));
   EXPECT(central.json("group describe billing").at(0).at("offsets").at(0).at("committed_offset") == 70);
@@ -272,7 +272,7 @@ void way_back_copies_nothing(Site& site) {
   for (const char* name : {"eu", "central"}) {
     platform.wait_until_archived(name);
     platform.start_empty(name);
-    says(platform.run("recover", name), 0, {"central -> eu runs, and copies nothing until a failback"});
+    says(platform.run("recover", name), 0, {"central -> eu is running, and copies nothing until a failback"});
   }
 }
 

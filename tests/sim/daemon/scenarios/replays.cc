@@ -198,7 +198,7 @@ void rules(Site& site) {
     const Places before = places(site, topic);
     EXPECT(site.json("replay single --into {} --dry-run", topic).at("partition_by").get<Words>() ==
            Words{"headers", hash, "source"});
-    replay(site, "single", topic, "", fmt::format("by {}", hash));
+    replay(site, "single", topic, "", fmt::format("with {}", hash));
     EXPECT(places(site, topic) == twice(before));
     for (const auto& [key, partition] : std::span(before).first(6)) {
       const Json sent = try_to_send(site, "single", topic, key);
@@ -239,7 +239,7 @@ void record_that_the_target_refuses(Site& site) {
   site.tool("topic create t -p 1");
   site.tool("topic create table -p 1 -c cleanup.policy=compact");
   site.produce("t", {"1"});
-  says(site.attempt("replay t --into table --name again --wait"), 1, {"it has no key", "link again stays"});
+  says(site.attempt("replay t --into table --name again --wait"), 1, {"it has no key", "link again is kept"});
   site.tool("config set --topic table cleanup.policy=delete");
   site.tool("link pause again");
   EVENTUALLY(site.json("link describe again").at("state") == "paused");

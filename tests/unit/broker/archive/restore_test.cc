@@ -197,7 +197,7 @@ TEST_P(RestoreTest, ContentsThatNoStringCanCarry_AreAFault) {
   };
   const std::string long_text(40'000, 'x');
   ASSERT_TRUE(store_.put("other/settings-1-1.json", as_bytes("[\"" + long_text + "\"]")));
-  EXPECT_EQ(fault_of("other/@settings"), R"({"fault":"an item ha)");
+  EXPECT_EQ(fault_of("other/@settings"), R"({"fault":"an item ex)");
   store_.set_fault(Error{Errc::kIo, long_text});
   EXPECT_EQ(fault_of("other/t"), R"({"fault":"xxxxxxxxxx)");
 }
