@@ -173,7 +173,7 @@ void StartCheck::publish() {
   if (has_fault_ && !is_unsure) {
     problems.raise({std::string(kStartCheck), "",
                     fmt::format("this node would fail to restart with its current configuration and files: "
-                                "{}. Fix this before you stop the node",
+                                "{}; fix this before you stop the node",
                                 fault)});
   } else if (is_settled()) {
     problems.clear(kStartCheck);

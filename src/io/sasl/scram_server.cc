@@ -112,6 +112,11 @@ class ScramServer final : public Mechanism {
       if (is_known_) return fmt::format("wrong password for user {}", user);
       if (has_other)
         return fmt::format("user {} has {}, not {}", user, mechanism_name(other), mechanism_name(hash_));
+      if (!server_.users_->find_near(hash_, ""))
+        return fmt::format(
+            "this node knows no SCRAM user {} and no others; if it has just started, it has not loaded them "
+            "yet",
+            user);
       return fmt::format("there is no SCRAM user {}", user);
     }
 

@@ -60,8 +60,8 @@ void add_acl_commands(CLI::App& program, Session& session) {
   add_rule_parts(add, added);
   add.add_flag("--deny", added.deny, "Deny the operations; a deny ACL overrides all allow ACLs");
   add.add_flag("--as-used", added.as_used,
-               "Also allow the operations that these principals now perform on the resources only because of "
-               "allow.everyone.if.no.acl.found");
+               "Also allow each principal the operations that it has been performing on these resources "
+               "without an ACL, while allow.everyone.if.no.acl.found was set");
   add.add_flag("-d,--dry,--dry-run", added.dry_run,
                "Only show what would be added, and who would be locked out");
   add.add_flag("--force", added.force,

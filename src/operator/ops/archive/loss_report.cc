@@ -127,8 +127,8 @@ std::string summary_of(const Report& report, const RecoverOptions& options, cons
   if (!options.dry_run && report.failed()) next.emplace_back("resolve the errors above");
   if (has_copies)
     next.push_back(
-        fmt::format("process the records in the column COPIED-BEYOND-THAT, which no consumer group of this "
-                    "cluster will receive ('tributary platform leftovers PLATFORM-FILE {}' prints them)",
+        fmt::format("review the records in the column COPIED-BEYOND-THAT, which only other clusters still "
+                    "have ('tributary platform leftovers PLATFORM-FILE {}' prints them)",
                     options.name));
   if (!options.dry_run)
     next.emplace_back("start the consumers and transactional producers, and run 'tributary platform verify'");

@@ -221,9 +221,10 @@ void warn_of_other_origins(Session& session, const ReplayOptions& options, const
       session, plan,
       narrowed(options.filter, fmt::format(R"({0} exists and {0} != "{1}")", origin, plan.into)));
   if (!others || others->count == 0) return;
-  session.report.warn(fmt::format(
-      R"(the replay includes {0} that did not come from {1}, such as {2}; to replay only those of {1}, use --filter '{3} == "{1}"')",
-      number_of(others->count, "dead-letter record"), plan.into, others->first, origin));
+  session.report.warn(
+      fmt::format("the replay includes {} that did not come from {}, such as {}; check --into, or select one "
+                  "topic's records with --filter '{} == \"TOPIC\"'",
+                  number_of(others->count, "dead-letter record"), plan.into, others->first, origin));
 }
 
 // After a success, people empty the topic of dead letters. So a letter that is left out is a failure.

@@ -271,10 +271,9 @@ void note_written_topics(Session& session, const RestoreOptions& options, const 
   for (const auto& [id, end] : list_offsets(impatient, replaced, kLatest).value_or(OffsetList{}))
     if (end.offset > 0) written.insert(id.first);
   if (!written.empty())
-    session.report.warn(
-        fmt::format("the records that clients have written since the loss {} the restored records, with new "
-                    "offsets, in: {}",
-                    options.dry_run ? "would follow" : "follow", fmt::join(written, ", ")));
+    session.report.warn(fmt::format(
+        "clients have written to {} since the loss; those records {} the restored records, with new offsets",
+        fmt::join(written, ", "), options.dry_run ? "would follow" : "follow"));
 }
 
 // Returns the orders that the brokers have accepted.

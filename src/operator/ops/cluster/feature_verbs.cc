@@ -148,14 +148,17 @@ void tell_consequences(Report& report, const FeatureLevels& levels, const std::v
   for (const auto& [name, level] : levels) {
     const int16_t old = feature_in(before, name).finalized;
     const KnownFeature known = known_feature(name);
-    if (level < old && !known.after_downgrade.empty()) report.footnote(std::string(known.after_downgrade));
+    if (level < known.default_upgrade && level < old) report.footnote(std::string(known.after_downgrade));
     if (level > old && known.default_upgrade > 0) way_back += fmt::format(" {}={}", name, old);
     if (level > old && name == "metadata.version")
-      report.footnote("raising metadata.version is permanent if a new level changes the metadata format");
+      report.footnote(
+          "most levels of metadata.version change the metadata format, so expect this upgrade to be "
+          "permanent");
   }
   if (way_back.empty()) return;
   report.footnote(
-      "older versions cannot start with these levels. To lower them again: tributary feature downgrade" +
+      "a version that does not support these levels cannot join the cluster. To lower them again: tributary "
+      "feature downgrade" +
       way_back);
   report.footnote(
       "once clients have used a new feature, older versions cannot serve those clients, even after a "

@@ -107,8 +107,9 @@ LagReason judge_lag(const LagFacts& facts) {
                                         number_of(*total.deleted_unread, "record"))};
   if (!facts.dead_letter_fault.empty())
     return {LagKind::kDeadLettersBlocked,
-            fmt::format("The group cannot write dead-letter records, so it stops when a record fails: {}.",
-                        facts.dead_letter_fault)};
+            fmt::format(
+                "The group cannot write dead-letter records, so failed records will eventually block it: {}.",
+                facts.dead_letter_fault)};
   if (!total.lag) return {LagKind::kUnknown, "The group's lag is not known."};
   if (total.lag == 0) return {LagKind::kCaughtUp, "The group has read everything."};
   // Some clients, such as Flink's, commit without joining their group.

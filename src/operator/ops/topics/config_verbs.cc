@@ -82,7 +82,9 @@ void warn_of_dead_letter_topic(Session& session, const std::vector<ConfigChange>
     if (one.name != control::kDeadLetterTopicSetting || one.value.empty()) continue;
     if (const std::string fault = find_dead_letter_fault(session, one.value); !fault.empty())
       session.report.warn_last(
-          "warning: the group cannot write dead-letter records yet, and stops when a record fails: " + fault);
+          "warning: the group cannot write dead-letter records yet, so failed records will pile up until "
+          "they block its partitions: " +
+          fault);
     if (const auto warning = compacted_letters_warning(session, one.value))
       session.report.warn_last(*warning);
   }

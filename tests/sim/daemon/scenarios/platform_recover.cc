@@ -51,7 +51,7 @@ void region(Site& site) {
   eu.produce("orders", Range{500, 510});
   eu.tool("topic alter-config orders -s segment.ms=7777777");
   const Words losses{"orders: the archived configs replace segment.ms=7777777", "are not restored: gone",
-                     "start empty: clicks", "no consumer group of this cluster will receive"};
+                     "start empty: clicks", "only other clusters still have"};
   const Outcome dry = platform.run("recover", "eu --dry-run");
   says(dry, 0, losses);
   EXPECT(has(dry.output, "central/eu.orders: offsets 100 to 119") &&
