@@ -235,7 +235,7 @@ GROUPS = {
         Suite("platform-cut", 600, f"{PLATFORM} --seconds 90 --cut 45 --shards 3", "platform namespaces"),
         Suite("platform-disaster", 600, f"{PLATFORM} --disaster", "platform"),
     ],
-    "documentation": [Suite("manual-examples", 1500, "tests/system/manual/run", "minio java pypi namespaces")],
+    "documentation": [Suite("manual-examples", 1500, "tests/system/docs/run", "minio java pypi namespaces")],
     "observability": [
         Suite("console", 900, "tests/system/console/run", "console"),
         script("interop/clients/alerts", 300),

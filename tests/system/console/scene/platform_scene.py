@@ -62,7 +62,7 @@ class Platform:
 
     def start_broker(self, number: int, roles: str) -> Broker:
         settings: dict[str, Any] = {
-            "region": "centre", "node.id": number, "broker.rack": f"zone-{'abc'[(number - 1) % 3]}", "process.roles": roles,
+            "region": "central", "node.id": number, "broker.rack": f"zone-{'abc'[(number - 1) % 3]}", "process.roles": roles,
             "controller.listener.names": "CONTROLLER", "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
             "controller.quorum.bootstrap.servers": [f"127.0.0.1:{self.port + 10 * voter + 1}" for voter in (1, 2, 3)],
             "default.replication.factor": 3, "min.insync.replicas": 2, "log.retention.check.interval.ms": 5000,
