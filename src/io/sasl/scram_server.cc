@@ -114,8 +114,8 @@ class ScramServer final : public Mechanism {
         return fmt::format("user {} has {}, not {}", user, mechanism_name(other), mechanism_name(hash_));
       if (!server_.users_->find_near(hash_, ""))
         return fmt::format(
-            "this node knows no SCRAM user {} and no others; if it has just started, it has not loaded them "
-            "yet",
+            "there is no SCRAM user {}, and no other user either; if this node has just started, it has not "
+            "loaded the users yet",
             user);
       return fmt::format("there is no SCRAM user {}", user);
     }

@@ -109,6 +109,11 @@ Status platform_leftovers(Session& session, const PlatformLeftoversOptions& opti
     return session.out.writable() ? Status{} : fail(Errc::kCancelled, "cannot write the records");
   };
   TRIBUTARY_ASSIGN(const int64_t count, audit::read_leftovers(places, *lost, session.report, print));
+  if (count > 0)
+    session.report.warn(
+        fmt::format("if {} was recovered before, the output also has the records of those earlier losses; "
+                    "check the timestamps before you process any record again",
+                    options.name));
   session.report.close_with(fmt::format("found {} records that {} has lost", count, options.name));
   return {};
 }

@@ -180,8 +180,9 @@ Status encode_parts(const Additions& additions, std::string_view unit, OutgoingR
 // Sends records until the input ends. Returns false if it stopped earlier because a signal came or a topic
 // does not exist. `last` is the number of the last record that was sent.
 Result<bool> send_all(const ProduceOptions& options, const Additions& additions, const Input& input,
-                      RecordReader& reader, KnownTopics& topics, Producer& producer, uint64_t& last) {
-  for (;;) {
+                      RecordReader& reader, KnownTopics& topics, Producer& producer, Report& report,
+                      uint64_t& last) {
+  for (bool has_warned = false;;) {
     auto read = reader.next();
     if (Interrupt::count() > 0) return false;  // what was read last may be cut off
     TRIBUTARY_TRY(input.status());
@@ -195,6 +196,11 @@ Result<bool> send_all(const ProduceOptions& options, const Additions& additions,
       return fail(Errc::kCorruption, fmt::format("{} {} has no partition", reader.unit(), record.number));
     TRIBUTARY_ASSIGN(const bool known, topics.contains(record.topic));
     if (!known) return false;
+    if (record.timestamp == 0 && !std::exchange(has_warned, true))  // librdkafka replaces it
+      report.warn(
+          fmt::format("{} {} has the timestamp 0, which this command cannot send; such records get the "
+                      "current time instead",
+                      reader.unit(), record.number));
     producer.send(record);
     last = record.number;
     TRIBUTARY_TRY(producer.status());
@@ -251,7 +257,8 @@ Status produce(Session& session, const ProduceOptions& options) {
                                             : RecordReader::open(std::move(format), input, most));
   reporter.set_unit(reader.unit());
   uint64_t last = 0;
-  const Result<bool> all_read = send_all(options, additions, input, reader, topics, *producer, last);
+  const Result<bool> all_read =
+      send_all(options, additions, input, reader, topics, *producer, session.report, last);
   finish(session.report, *producer);
   std::string summary = summary_of(options, producer->sent(), reporter);
   const bool cut_short = !all_read || !*all_read;
