@@ -3,9 +3,10 @@
 //
 // The log alone says what has been copied: the copy ends where the log ends. Before anything is appended, and
 // whenever a new leader takes over here, the log is checked: its last batch is fetched from the source and
-// compared record by record, because either side may have been compacted. After that, each fetch carries the
-// source's leader epoch, which reveals a truncation (KIP-320). So there is no other state that could be lost
-// or contradict the log, and sources only need the Fetch API of Apache Kafka 2.1.
+// compared record by record, because either side may have been compacted. If compaction has removed that
+// batch from the source, the records before it are compared instead (fork_search.h). After that, each fetch
+// carries the source's leader epoch, which reveals a truncation (KIP-320). So there is no other state that
+// could be lost or contradict the log, and sources only need the Fetch API of Apache Kafka 2.1.
 //
 // If the source has other records than were copied, the mirror fails, because applications may rely on equal
 // offsets. It then searches for the fork, where `tributary link resume` lets it go on (offset_shifts.h).
@@ -20,6 +21,7 @@
 #include <string>
 #include <vector>
 
+#include "tributary/link/fork_search.h"
 #include "tributary/link/offset_shifts.h"
 #include "tributary/link/position.h"
 #include "tributary/link/source_target.h"
@@ -89,7 +91,7 @@ class MirrorPartition final : public SourceTarget {
   // To be called after kStop. Returns true if the mirror fetches again, to find its fork.
   bool begin_search();
   // The source's offset from which on it has other records; -1: there is none, or it is not found yet.
-  Offset fork() const { return search_ && search_->is_done() ? search_->high : -1; }
+  Offset fork() const { return search_ && search_->is_done() ? search_->fork() : -1; }
 
   // Called before offsets that the source has lost are skipped. It has the gap stored, and returns false
   // until that is done, so that no crash or change of leader can hide it.
@@ -101,9 +103,12 @@ class MirrorPartition final : public SourceTarget {
   void check_invariants() const;
   replica::FetchAction fail(std::string why);
   replica::FetchAction diverge(std::string why, Offset from);
+  replica::FetchAction found_other_records(Offset from);
   replica::FetchAction go_on_without_comparing();
   replica::FetchAction search(const wire::FetchResponse::PartitionData& answer);
-  void narrow_search(bool is_same);
+  void search_below(Offset until);
+  bool is_searching() const { return search_ && !search_->is_done(); }
+  void conclude_check();
   replica::FetchAction begin_at(Offset source_start, Offset source_end, Offset at_time);
   std::optional<replica::FetchAction> lose(const OffsetSpan& gap, const std::string& why);
   replica::FetchAction skip_deleted(const OffsetSpan& gap);
@@ -128,15 +133,9 @@ class MirrorPartition final : public SourceTarget {
   MirrorState state_ = MirrorState::kInit;
   std::string reason_;
   std::optional<std::vector<uint8_t>> own_batch_;  // at the source's offsets
-  // The logs have the same records below `low`, and other ones from `high` on. Forks are mostly near the end.
-  struct Search {
-    Offset low = 0, high = 0, step = 1;
-    bool is_done() const { return low >= high; }
-    Offset next() const { return std::max(high - step, low + (high - low) / 2); }
-  };
-  Offset diverged_at_ = -1;  // at the latest
-  std::optional<Search> search_;
-  LeaderEpoch source_epoch_ = kNoLeaderEpoch;  // of the last record copied
+  Offset diverged_at_ = -1;                        // at the latest
+  std::optional<ForkSearch> search_;               // while it is checking, or after it has diverged
+  LeaderEpoch source_epoch_ = kNoLeaderEpoch;      // of the last record copied
   TruncationDetector truncation_;
   // The lowest end below next() that the source has reported since the last comparison.
   std::optional<Offset> shorter_end_;

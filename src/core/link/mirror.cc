@@ -89,6 +89,14 @@ FetchAction MirrorPartition::diverge(std::string why, Offset from) {
   return fail(std::move(why));
 }
 
+FetchAction MirrorPartition::found_other_records(Offset from) {
+  return diverge(
+      fmt::format(
+          "the source has different records at offset {} than were copied: it was truncated or recreated",
+          from),
+      from);
+}
+
 // A source that has reported a shorter log may have grown again with other records. Only a comparison can
 // rule that out.
 FetchAction MirrorPartition::go_on_without_comparing() {
@@ -107,35 +115,43 @@ void MirrorPartition::doubt_source() {
 
 bool MirrorPartition::begin_search() {
   if (!has_diverged || search_) return false;
-  search_ = Search{std::min(shifts().there(partition_.log().start_offset()), diverged_at_), diverged_at_};
-  return !search_->is_done();
+  search_below(diverged_at_);
+  return is_searching();
 }
 
-void MirrorPartition::narrow_search(bool is_same) {
-  const auto ours = wire::BatchView::parse(*own_batch_);
-  if (is_same) {
-    search_->low = std::min(std::max(ours->next_offset(), search_->next() + 1), search_->high);
-  } else {
-    search_->high = std::min(std::max(ours->base_offset(), search_->low), search_->next());
-    search_->step *= search_->step < INT32_MAX ? 4 : 1;
-  }
-  own_batch_.reset();
+void MirrorPartition::search_below(Offset until) {
+  const storage::Log& log = partition_.log();
+  search_.emplace(std::min(shifts().there(log.start_offset()), until), until, log.config().inflated_limit);
 }
 
-// What the source has deleted cannot be copied again, so it counts as the same.
 FetchAction MirrorPartition::search(const Answer& answer) {
-  const auto theirs = wire::BatchView::parse(answer.records.value_or(ByteView{}));
-  const bool is_deleted = answer.error_code == ErrorCode::kOffsetOutOfRange;
-  if (!own_batch_) return begin();
-  if (!is_deleted && !theirs) return {Kind::kBackOff, -1, reason_};
-  const auto ours = wire::BatchView::parse(*own_batch_);
-  narrow_search(is_deleted ||
-                may_be_the_same(*ours, *theirs, partition_.log().config().inflated_limit).value_or(false));
+  if (answer.error_code == ErrorCode::kOffsetOutOfRange) {
+    search_->on_deleted();
+  } else if (!search_->on_fetched(answer.records.value_or(ByteView{}))) {
+    return {Kind::kBackOff, -1,
+            reason_.empty() ? "the source does not return the records to compare" : reason_};
+  }
+  conclude_check();
   return begin();
+}
+
+// Ends the check if it has searched the earlier records of a compacted source to the end.
+void MirrorPartition::conclude_check() {
+  if (state_ != MirrorState::kChecking || is_searching()) return;
+  if (search_->fork() < copied_end()) {
+    found_other_records(search_->fork());
+  } else {
+    search_.reset();
+    enter(MirrorState::kMirroring);
+  }
 }
 
 FetchAction MirrorPartition::begin() const {
   const storage::Log& log = partition_.log();
+  if (is_searching()) {
+    const auto own = search_->own_offset();
+    return own ? FetchAction{Kind::kReadOwn, shifts().here(*own), {}} : FetchAction{};
+  }
   switch (state_) {
     case MirrorState::kInit:
       // A log that never had a record begins where the flow's definition says.
@@ -146,37 +162,37 @@ FetchAction MirrorPartition::begin() const {
     case MirrorState::kMirroring:
       return shorter_end_ ? FetchAction{Kind::kAskOffsets, -1, {}} : FetchAction{};
     case MirrorState::kFailed:
-      if (!search_ || search_->is_done()) return {Kind::kStop, -1, reason_};
-      return own_batch_ ? FetchAction{} : FetchAction{Kind::kReadOwn, shifts().here(search_->next()), {}};
+      return {Kind::kStop, -1, reason_};
   }
   return {};
 }
 
 void MirrorPartition::on_own_batch(std::optional<std::vector<uint8_t>> batch) {
-  const bool searches = search_ && !search_->is_done() && !own_batch_;
-  if (state_ != MirrorState::kInit && !searches) return;
   if (batch) {
     const Offset here = wire::BatchView::parse(*batch)->base_offset(), there = shifts().there(here);
     wire::stamp_base_offset(*batch, there);
-    if (shifts().here(there) == here) own_batch_ = std::move(batch);  // else only a lost source had it
+    if (shifts().here(there) != here) batch.reset();  // only a lost source had it
   }
-  if (!searches) return enter(own_batch_ ? MirrorState::kChecking : MirrorState::kMirroring);
-  if (!own_batch_) {
-    search_->low = search_->next() + 1;
-  } else if (wire::BatchView::parse(*own_batch_)->next_offset() > search_->high) {
-    narrow_search(false);
+  if (is_searching() && search_->own_offset()) {
+    search_->on_own_batch(batch ? ByteView(*batch) : ByteView{});
+    conclude_check();
+  } else if (state_ == MirrorState::kInit) {
+    own_batch_ = std::move(batch);
+    enter(own_batch_ ? MirrorState::kChecking : MirrorState::kMirroring);
   }
 }
 
 void MirrorPartition::started() { enter(MirrorState::kMirroring); }
 
 FetchPosition MirrorPartition::position() const {
+  if (is_searching()) return {search_->position(), kNoLeaderEpoch, leader_, -1};
   if (own_batch_) return {wire::BatchView::parse(*own_batch_)->last_offset(), kNoLeaderEpoch, leader_, -1};
   return {next(), source_epoch_, leader_, -1};
 }
 
 FetchAction MirrorPartition::on_answer(const Answer& answer) {
-  if (state_ == MirrorState::kFailed) return search(answer);
+  if (is_searching()) return search_->own_offset() ? begin() : search(answer);
+  if (state_ == MirrorState::kFailed) return begin();
   if (state_ == MirrorState::kInit && partition_.log().end_offset() > 0) return begin();
   if (answer.error_code != ErrorCode::kNone) return refused(answer);
   if (answer.diverging_epoch.end_offset >= 0)
@@ -309,12 +325,7 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   if (!theirs) return {Kind::kBackOff, -1, theirs.error().message};
   const auto same = may_be_the_same(*ours, *theirs, partition_.log().config().inflated_limit);
   if (!same) return {Kind::kBackOff, -1, same.error().message};
-  if (!*same)
-    return diverge(
-        fmt::format(
-            "the source has different records at offset {} than were copied: it was truncated or recreated",
-            ours->base_offset()),
-        ours->base_offset());
+  if (!*same) return found_other_records(ours->base_offset());
   if (theirs->base_offset() <= ours->last_offset()) source_epoch_ = theirs->leader_epoch();
   // Without a record to compare, the source may as well have been truncated.
   const bool is_compared = theirs->base_offset() <= ours->last_offset() && theirs->record_count() > 0;
@@ -323,7 +334,12 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   if (!is_compared && shorter_end_) return go_on_without_comparing();
   follow_deletions(answer);  // a fetch session omits the partition from now on, until it changes
   shorter_end_.reset();
-  enter(MirrorState::kMirroring);
+  if (is_compared) {
+    enter(MirrorState::kMirroring);
+    return {};
+  }
+  search_below(copied_end());
+  conclude_check();
   return {};
 }
 

@@ -55,4 +55,12 @@ Result<bool> may_be_the_same(const wire::BatchView& ours, const wire::BatchView&
   });
 }
 
+std::optional<Offset> first_record_offset(const wire::BatchView& batch, size_t inflated_limit) {
+  std::vector<uint8_t> inflated;
+  const auto plain = wire::plain_records(batch, inflated, inflated_limit);
+  if (!plain) return std::nullopt;
+  const auto record = wire::RecordIterator(*plain, batch.record_count()).next();
+  return record ? std::optional(batch.base_offset() + record->offset_delta) : std::nullopt;
+}
+
 }  // namespace tributary::link

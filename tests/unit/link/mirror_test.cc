@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include <random>
+
 #include "source_support.h"
 #include "tributary/wire/archive_notes.h"
 #include "tributary/wire/own_tags.h"
@@ -231,6 +233,48 @@ TEST_F(MirrorTest, SourceWasShorterAndHasCompactedTheBatchToCompare_Stops) {
   EXPECT_EQ(catch_up(other).kind, Kind::kStop);
   EXPECT_TRUE(mirror_->has_diverged);
   EXPECT_EQ(end(), 5);
+}
+
+// Adds a batch of one record at `offset`, which may leave a gap as compaction does.
+void append_at(Source& source, Offset offset, size_t value_size) {
+  const auto batch = make_batch({.value_size = value_size}, offset, LeaderEpoch{5});
+  ASSERT_TRUE(source.log().append_as_follower(batch));
+  ASSERT_TRUE(source.log().write_staged());
+}
+
+// The mirror never sees the shorter log. The source keeps each record with a probability of one half.
+TEST_F(MirrorTest, SourceRolledBackAndCompacted_StopsAtTheFirstOtherRecordThatIsLeft) {
+  constexpr Offset kEnd = 40;
+  Source original;
+  for (Offset offset = 0; offset < kEnd; ++offset) append_at(original, offset, 10);
+  catch_up(original);
+  int stops = 0;
+  for (unsigned seed = 1; seed <= 200; ++seed) {
+    SCOPED_TRACE(seed);
+    std::mt19937 random(seed);
+    const Offset cut = kEnd - static_cast<Offset>(random() % (seed % 2 == 0 ? 4 : kEnd));
+    Source source;
+    Offset first_other = -1;
+    for (Offset offset = 0; offset < kEnd; ++offset) {
+      if (random() % 2 == 0) continue;
+      append_at(source, offset, offset < cut ? 10 : 11);
+      if (offset >= cut && first_other < 0) first_other = offset;
+    }
+    append_at(source, kEnd, 11);
+    restart();
+    const size_t max_bytes = seed % 3 == 0 ? 1 : 1 << 20;
+    FetchAction action = settle(source, mirror_->begin());
+    for (int i = 0; i < 100 && mirror_->state() != MirrorState::kMirroring; ++i) {
+      if (action.kind == Kind::kStop && !mirror_->begin_search()) break;
+      action = fetch(source, max_bytes);
+    }
+    EXPECT_EQ(mirror_->state(), first_other < 0 ? MirrorState::kMirroring : MirrorState::kFailed);
+    EXPECT_EQ(mirror_->fork(), first_other);
+    stops += first_other >= 0 ? 1 : 0;
+  }
+  EXPECT_EQ(end(), kEnd);
+  EXPECT_GT(stops, 50);
+  EXPECT_LT(stops, 180);
 }
 
 // Without a batch of its own, the mirror knows no epoch that would reveal the truncation.
