@@ -50,6 +50,11 @@ std::span<const rd_kafka_topic_partition_t> partitions_of(const rd_kafka_topic_p
   return {list.elems, static_cast<size_t>(list.cnt)};
 }
 
+bool has_lost_coordinator(rd_kafka_resp_err_t error) {
+  return error == RD_KAFKA_RESP_ERR_NOT_COORDINATOR || error == RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE ||
+         error == RD_KAFKA_RESP_ERR_COORDINATOR_LOAD_IN_PROGRESS;
+}
+
 class GroupConsumer final : public Consumer {
  public:
   explicit GroupConsumer(KafkaHandle handle) : handle_(std::move(handle)) {
@@ -71,20 +76,21 @@ class GroupConsumer final : public Consumer {
     }
   }
 
-  Status subscribe(const std::vector<std::string>& topics, Wakeup& wakeup) {
+  Status start(const std::vector<std::string>& topics, Wakeup& wakeup) {
     rd_kafka_queue_io_event_enable(queue_.get(), wakeup.write_end(), "r", 1);
-    rd_kafka_topic_partition_list_t* list =
-        rd_kafka_topic_partition_list_new(static_cast<int>(topics.size()));
-    for (const std::string& topic : topics) {
-      rd_kafka_topic_partition_list_add(list, topic.c_str(), RD_KAFKA_PARTITION_UA);
-    }
-    const auto error = rd_kafka_subscribe(handle_.get(), list);
-    rd_kafka_topic_partition_list_destroy(list);
-    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(Errc::kInvalidArgument, describe(error));
-    return {};
+    topics_ = topics;
+    return subscribe();
   }
 
-  KafkaMessage poll() override { return KafkaMessage(rd_kafka_consumer_poll(handle_.get(), 0)); }
+  KafkaMessage poll() override {
+    while (true) {
+      KafkaMessage event(rd_kafka_consumer_poll(handle_.get(), 0));
+      if (!event || !has_lost_coordinator(event->err)) return event;
+      // librdkafka 2.0 does not ask for the committed offsets again until it gets a new assignment.
+      rd_kafka_unsubscribe(handle_.get());
+      if (!subscribe()) return event;
+    }
+  }
   Status status() override { return refusal_of(handle_); }
   void done_with(const Positions& next) override {
     rd_kafka_topic_partition_list_t* list = rd_kafka_topic_partition_list_new(static_cast<int>(next.size()));
@@ -117,8 +123,21 @@ class GroupConsumer final : public Consumer {
   }
 
  private:
+  Status subscribe() {
+    rd_kafka_topic_partition_list_t* list =
+        rd_kafka_topic_partition_list_new(static_cast<int>(topics_.size()));
+    for (const std::string& topic : topics_) {
+      rd_kafka_topic_partition_list_add(list, topic.c_str(), RD_KAFKA_PARTITION_UA);
+    }
+    const auto error = rd_kafka_subscribe(handle_.get(), list);
+    rd_kafka_topic_partition_list_destroy(list);
+    if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(Errc::kInvalidArgument, describe(error));
+    return {};
+  }
+
   KafkaHandle handle_;
   KafkaQueue queue_, closing_;
+  std::vector<std::string> topics_;
 };
 
 }  // namespace
@@ -135,7 +154,7 @@ Result<std::unique_ptr<Consumer>> open_group(KafkaConfig config, Wakeup& wakeup,
   rd_kafka_conf_set_offset_commit_cb(config.conf.get(), GroupConsumer::on_commit);
   TRIBUTARY_ASSIGN(KafkaHandle handle, make_handle(RD_KAFKA_CONSUMER, std::move(config)));
   auto consumer = std::make_unique<GroupConsumer>(std::move(handle));
-  TRIBUTARY_TRY(consumer->subscribe(topics, wakeup));
+  TRIBUTARY_TRY(consumer->start(topics, wakeup));
   return consumer;
 }
 
