@@ -19,6 +19,11 @@ struct ThreadLoad {
   bool is_busy() const { return busy >= 0.8; }
 };
 
+// `used` is the difference between two readings of a thread's busy time. It is negative if the reader was
+// interrupted between its look at the clock and its look at the thread.
+ThreadLoad load_of(size_t shards, std::chrono::nanoseconds used, uint64_t turns,
+                   std::chrono::nanoseconds period);
+
 struct ShardMove {
   size_t from;
   size_t to;

@@ -115,9 +115,8 @@ std::vector<ThreadLoad> ShardThreads::Impl::measure(std::chrono::nanoseconds per
     loads[i].shards = threads[i]->loop_count();
     if (loads[i].shards == 0) continue;
     const Seen before = std::exchange(seen_[i], {threads[i]->busy_time(reviewed_), threads[i]->turns()});
-    const auto used = seen_[i].busy_time - before.busy_time;
-    loads[i].busy = std::chrono::duration<double>(used) / period;
-    loads[i].turn = used / std::max<uint64_t>(seen_[i].turns - before.turns, 1);
+    loads[i] = load_of(loads[i].shards, seen_[i].busy_time - before.busy_time, seen_[i].turns - before.turns,
+                       period);
   }
   return loads;
 }

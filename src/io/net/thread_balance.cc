@@ -55,6 +55,12 @@ std::optional<ShardMove> possible_join(std::span<const ThreadLoad> threads) {
 
 // A split soon after a join doubles the calm that a join needs, so that a load at the edge seldom moves
 // shards.
+ThreadLoad load_of(size_t shards, std::chrono::nanoseconds used, uint64_t turns,
+                   std::chrono::nanoseconds period) {
+  used = std::max(used, std::chrono::nanoseconds::zero());
+  return {shards, std::chrono::duration<double>(used) / period, used / std::max<uint64_t>(turns, 1)};
+}
+
 std::vector<ShardMove> ThreadBalance::review(std::span<const ThreadLoad> threads,
                                              std::optional<double> idle_cpus,
                                              std::chrono::nanoseconds period) {

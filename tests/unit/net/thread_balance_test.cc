@@ -109,5 +109,13 @@ TEST_F(ThreadBalanceTest, AnyLoad_MovesOnlyShardsThatAreThere) {
   EXPECT_GT(moves, 100u);
 }
 
+TEST(ThreadLoadTest, BusyTimeThatWentBack_CountsAsIdle) {
+  const ThreadLoad usual = load_of(1, 50ms, 10, 100ms), late = load_of(1, -3ms, 8, 100ms);
+  EXPECT_EQ(usual.busy, 0.5);
+  EXPECT_EQ(usual.turn, 5ms);
+  EXPECT_EQ(late.busy, 0);
+  EXPECT_EQ(late.turn, 0ms);
+}
+
 }  // namespace
 }  // namespace tributary::net
