@@ -56,6 +56,7 @@ class Bucket:
         self.objects: dict[str, bytes] = {}
         self.requests: list[tuple[str, str]] = []  # method and key; LIST and the prefix for a listing
         self.interfere: Callable[[Request], Response | None] = lambda _: None  # None: the bucket answers
+        self.keep: Callable[[bytes], bytes] = lambda content: content  # returns what is stored of an upload
         self.lock = threading.Lock()
         self.server = ThreadingHTTPServer((host, PORT + 39), self.handler())
         os.environ.update(AWS_ACCESS_KEY_ID="tributary", AWS_SECRET_ACCESS_KEY="tributary-secret")
@@ -98,7 +99,7 @@ class Bucket:
     def put(self, request: Request) -> Response:
         if "if-none-match" in request.headers and request.key in self.objects:
             return refusal(412, "PreconditionFailed")
-        self.objects[request.key] = request.content
+        self.objects[request.key] = self.keep(request.content)
         return Response(200)
 
     def get(self, request: Request) -> Response:

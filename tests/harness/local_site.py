@@ -30,6 +30,7 @@ class Broker:
     zone: str
     host: str
     process: Daemon | None = None
+    program: pathlib.Path | None = None  # another daemon than that of this build
 
 
 @dataclasses.dataclass
@@ -47,6 +48,7 @@ class Site:
 
     def __init__(self, directory: pathlib.Path, separate: bool = False, regions: int | None = None, first_port: int | None = None) -> None:
         self.ports = Ports() if first_port is None else Ports(*range(first_port, first_port + 5))
+        self.tool = BIN / "tributary"
         self.directory, self.file, self.secrets = directory, directory / "platform.yaml", directory / "secrets"
         self.description = yaml.safe_load((ROOT / "config/platform.yaml").read_text())
         self.regions = [name for name in self.description["clusters"] if name != CENTRE][:regions]
@@ -87,7 +89,7 @@ class Site:
 
     def attempt(self, verb: str, *words: object) -> subprocess.CompletedProcess[str]:
         """Runs `tributary platform VERB`."""
-        return subprocess.run([BIN / "tributary", "platform", verb, self.file, "--secrets", self.secrets, *map(str, words)],
+        return subprocess.run([self.tool, "platform", verb, self.file, "--secrets", self.secrets, *map(str, words)],
                               capture_output=True, text=True)
 
     def platform(self, verb: str, *words: object) -> str:
@@ -96,14 +98,14 @@ class Site:
         return done.stdout
 
     def login(self, cluster: str, user: str = "admin") -> list[str]:
-        return ["-X", self.addresses(cluster, self.ports.clients)[0], "--user", user,
+        return ["-X", ",".join(self.addresses(cluster, self.ports.clients)), "--user", user,
                 "--password-file", str(self.secret(cluster, f"{user}-password")), "--tls-ca", str(self.secret(cluster, "truststore"))]
 
     def console(self, cluster: str) -> str:
         return f"https://{self.addresses(cluster, self.ports.admin)[0]}/"
 
     def ask(self, cluster: str, *words: str) -> Any:
-        done = subprocess.run([BIN / "tributary", *self.login(cluster), *words, "--output", "json"], capture_output=True, text=True)
+        done = subprocess.run([self.tool, *self.login(cluster), *words, "--output", "json"], capture_output=True, text=True)
         assert done.returncode == 0, f"{cluster}: tributary {' '.join(words)}: {done.stderr}"
         return json.loads(done.stdout or "null")
 
@@ -145,7 +147,7 @@ class Site:
         files = ["--config", f"config/regions/{broker.cluster}.yaml", "--config", f"config/closed/{broker.cluster}-closed.yaml"]
         wrapper = [*(self.network.command(broker.number) if self.network else []), *DIES_WITH_US]
         broker.process = Daemon([*files, *options_for(settings)], self.directory / f"{name}.log", self.environment(broker), wrapper,
-                                cwd=self.directory, process_group=0)
+                                broker.program, cwd=self.directory, process_group=0)
 
     def check_running(self) -> None:
         for broker in self.brokers:

@@ -51,16 +51,17 @@ class Process(subprocess.Popen[bytes]):
 
 
 class Daemon(Process):
-    """`wrapper` is a command before the daemon's, which must exec it."""
+    """`wrapper` is a command before the daemon's, which must exec it. `program` replaces the daemon of this build."""
 
     def __init__(self, options: Iterable[object], log: pathlib.Path, environment: Mapping[str, str] | None = None,
-                 wrapper: Iterable[object] = (), **how: Any) -> None:
-        if not os.access(tributaryd(), os.X_OK):
-            raise Failure(f"there is no daemon at {tributaryd()}: run make programs, or set TRIBUTARYD")
+                 wrapper: Iterable[object] = (), program: pathlib.Path | None = None, **how: Any) -> None:
+        program = program or tributaryd()
+        if not os.access(program, os.X_OK):
+            raise Failure(f"there is no daemon at {program}: run make programs, or set TRIBUTARYD")
         ours, its = os.pipe()
         self._ready = os.fdopen(ours, "rb")
         try:
-            super().__init__([*wrapper, tributaryd(), *options, "--ready-fd", its], log, environment, pass_fds=[its], **how)
+            super().__init__([*wrapper, program, *options, "--ready-fd", its], log, environment, pass_fds=[its], **how)
         finally:
             os.close(its)
 

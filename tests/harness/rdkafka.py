@@ -26,12 +26,12 @@ def call(name: str, *arguments: Any, returns: Any = c_void_p) -> Any:
 
 
 class Producer:
-    """The first record or offset begins a transaction. Leaving `with` does not end it."""
+    """The first record or offset begins a transaction. Leaving `with` does not end it. `cluster` can also be the settings of a client."""
 
-    def __init__(self, cluster: Cluster, name: str, via: int = 1, timeout_ms: int = 600_000) -> None:
+    def __init__(self, cluster: Cluster | dict[str, str], name: str, via: int = 1, timeout_ms: int = 600_000) -> None:
         settings, error = call("conf_new"), ctypes.create_string_buffer(512)
-        for key, value in {"bootstrap.servers": cluster[via].address, "transactional.id": name, "transaction.timeout.ms": timeout_ms,
-                           "log_level": 0}.items():
+        client = cluster if isinstance(cluster, dict) else {"bootstrap.servers": cluster[via].address}
+        for key, value in {**client, "transactional.id": name, "transaction.timeout.ms": timeout_ms, "log_level": 0}.items():
             assert call("conf_set", settings, key, str(value), error, c_size_t(len(error)), returns=ctypes.c_int) == 0, error.value
         self._handle = call("new", 0, settings, error, c_size_t(len(error)))
         assert self._handle, error.value
