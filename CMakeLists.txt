@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 3.25)
 if(NOT CMAKE_CXX_COMPILER)
   find_program(CMAKE_CXX_COMPILER NAMES clang++-19 clang++-18 clang++ REQUIRED)
 endif()
-project(tributary VERSION 0.2.1 LANGUAGES CXX)
+project(tributary VERSION 0.3.0 LANGUAGES CXX)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
   message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is Clang ${CMAKE_CXX_COMPILER_VERSION}, which is too old. Install Clang 18 or 19.")
 endif()
@@ -28,6 +28,7 @@ option(TRIBUTARY_FUZZ "build the libFuzzer targets" OFF)
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(TributaryToolchain)
 include(TributaryRooms)
+include(TributaryBuildVersion)
 
 # The rooms, lowest first: each may link only what stands above it in this list. So it is with the FOLDERS of a room; the files of
 # the room itself may include them all.
@@ -87,9 +88,10 @@ tributary_room(operator/audit COLD LINKS tributary_ops)
 tributary_room(operator/web COLD LINKS tributary_ops tributary_admin)
 tributary_room(operator/cli COLD FOLDERS common cluster topics access links archive groups platform records schemas
                TOGETHER .*_commands completion man_page program run
-               LINKS tributary_ops tributary_audit tributary_platform rdkafka)
+               LINKS tributary_ops tributary_audit tributary_platform tributary_build_version rdkafka)
 
-tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_web tributary_config nlohmann_json::nlohmann_json)
+tributary_program(tributaryd main LINKS tributary_broker tributary_stores tributary_web tributary_config tributary_build_version
+                                        nlohmann_json::nlohmann_json)
 target_compile_definitions(tributaryd PRIVATE TRIBUTARY_VERSION="${PROJECT_VERSION}")
 tributary_program(tributary operator/cli/main LINKS tributary_cli)
 

@@ -2,7 +2,7 @@
 # Marathon, Helm, Salt and Prometheus. docs/deploy/platform.md explains each field. Replace the names that end in .example.
 name: stream
 image: registry.example/tributary
-version: 0.2.1
+version: 0.3.0
 artifacts: https://artifacts.example
 
 clusters:

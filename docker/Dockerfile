@@ -1,6 +1,6 @@
 # tributaryd and tributary on Debian 12. In the root of the tree:
-#   docker build -f docker/Dockerfile -t tributary:0.2.1 .
-#   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.2.1
+#   docker build -f docker/Dockerfile -t tributary:0.3.0 .
+#   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.3.0
 # The build runs `make optimized`. If you have done that on Debian 12, --build-arg PROGRAMS=build/optimized saves the time.
 # PROGRAMS=build/release/bin takes the programs of `make run`, which are not hardened and only partly optimized.
 # Mesos pulls only Docker's format: use `buildah bud --format docker`, or add --provenance=false --output type=image,oci-mediatypes=false.

@@ -86,6 +86,8 @@ def recoveries(of_security: bool) -> Iterator[Suite]:
 
 
 PLATFORM = "build/python/bin/python tests/system/platform/run"
+UPGRADE = "build/python/bin/python tests/system/platform/upgrade"
+PLATFORM_RELEASES = {"0.2.0": "a94143a", "0.2.1": "6b19e5f"}  # a running platform is upgraded from each of them
 LIBRDKAFKA, MATRIX = "c-clients java", "c-clients go rust java pypi"  # what these suites need
 OTHER_RELEASES = "default-values corrected-install interrupted-install link services"  # steps of tests/deploy/kubernetes/run
 PROGRAM_TARGETS = "'^(broker|cli|ops|platform)_'"  # these fuzz targets need nearly all libraries
@@ -147,6 +149,8 @@ GROUPS = {
         Suite("year-sample", 900, "tests/system/year/run --sample 2", "java year namespaces"),
     ],
     "upgrades": [script("system/brokers/upgrade", 1200, "rolling", "java")],
+    **{f"upgrade-{version}": [Suite(f"platform-from-{version}", 2400, f"{UPGRADE} {commit}", "platform")]
+       for version, commit in PLATFORM_RELEASES.items()},
     "first-release": [Suite("upgrade-first", 2000, "tests/system/brokers/upgrade first", "java")],
     "failures": [*recoveries(of_security=False)],
     "secured": [
@@ -235,6 +239,9 @@ GROUPS = {
         Suite("platform-cut", 600, f"{PLATFORM} --seconds 90 --cut 45 --shards 3", "platform namespaces"),
         Suite("platform-disaster", 600, f"{PLATFORM} --disaster", "platform"),
     ],
+    "endurance": [Suite("platform-hour", 4500, f"{PLATFORM} --soak --seconds 3600 --shards 2", "platform")],
+    **{f"new-seeds-{part + 1}": [Suite(f"hundred-seeds-{n}", 900, f".ci/seeds --hundred {n}") for n in range(5 * part + 1, 5 * part + 6)]
+       for part in range(4)},
     "documentation": [Suite("manual-examples", 1500, "tests/system/docs/run", "minio java pypi namespaces")],
     "observability": [
         Suite("console", 900, "tests/system/console/run", "console"),
@@ -246,7 +253,7 @@ GROUPS = {
     "new-debian-13": [Suite("debian-13", 3600, ".ci/first-start 13", "chroot")],
     "packaging": [
         Suite("old-cpu", 200, ".ci/old-cpu", "qemu"),
-        Suite("package", 300, "cmake/build installed && .ci/package build/release", "package"),
+        Suite("package", 300, ".ci/package", "package"),
         Suite("compose", 400, "tests/deploy/image/compose", "machines namespaces"),
         Suite("kafka-images", 400, "tests/deploy/image/kafka-images", "machines namespaces"),
     ],
@@ -266,7 +273,7 @@ GROUPS = {
         Suite("universe", 300, "tests/deploy/marathon/universe", "java jq"),
         Suite("marathon", 1700, "tests/deploy/marathon/run", "machines java jq namespaces"),
     ],
-    "saltstack": [Suite("salt", 1800, "cmake/build installed && tests/deploy/salt/run", "machines package salt namespaces")],
+    "saltstack": [Suite("salt", 1800, "tests/deploy/salt/run", "machines package salt namespaces")],
 }
 
 # How long each group took to pass on two cores, with only the gate's results in the compiler cache. At most 30. Only these groups take

@@ -1,4 +1,5 @@
 """Each suite of suites.py is a test of pytest. It passes if its program ends with 0."""
+import os
 import subprocess
 
 import pytest
@@ -13,7 +14,7 @@ def test(suite: Suite, pytestconfig: pytest.Config) -> None:
         if subprocess.call(["timeout", "--foreground", "900", ".ci/install", need], cwd=ROOT):
             pytest.fail(f"{suite.name} has not run: it needs {need}", pytrace=False)
     arguments = pytestconfig.getoption("arguments")
-    seconds = 0 if arguments else suite.seconds
+    seconds = 0 if arguments else suite.seconds * int(os.environ.get("TIME_FACTOR", "1"))
     # `timeout` passes a signal on to all processes of the suite.
     process = subprocess.Popen(["timeout", "-k", "15", str(seconds), "bash", "-c", f"{suite.command} {arguments}"], cwd=ROOT,
                                stdin=subprocess.DEVNULL)

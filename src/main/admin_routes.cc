@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "tributary/base/build_version.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/web/console.h"
 
@@ -60,7 +61,10 @@ std::vector<AdminRoute> admin_routes(broker::Broker& broker, const web::HttpApi&
     return probe_response(why_not.empty(), why_not.empty() ? "serving" : why_not);
   };
   const auto version = [](const auto&) {
-    return admin::HttpResponse{200, "application/json", "{\"version\":\"" TRIBUTARY_VERSION "\"}\n"};
+    return admin::HttpResponse{200, "application/json",
+                               fmt::format(R"({{"version":"{}","build":"{}"}})"
+                                           "\n",
+                                           TRIBUTARY_VERSION, build_version())};
   };
   std::vector<AdminRoute> routes = {
       {"GET", "/metrics", metrics},

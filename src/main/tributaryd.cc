@@ -15,6 +15,7 @@
 #include "ready.h"
 #include "safe_stop.h"
 #include "signals.h"
+#include "tributary/base/build_version.h"
 #include "tributary/base/streams.h"
 #include "tributary/broker/adopt_check.h"
 #include "tributary/broker/broker.h"
@@ -37,8 +38,6 @@ namespace tributary {
 namespace {
 
 using config::DaemonArguments;
-
-constexpr std::string_view kVersion = TRIBUTARY_VERSION;
 
 config::Sources sources_of(const DaemonArguments& arguments) {
   return config::or_kafka_variables(
@@ -173,7 +172,7 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
     spdlog::critical("{}", started.error().message);
     return exit_code_of(started.error());
   }
-  spdlog::info("tributaryd {} ready", kVersion);
+  spdlog::info("tributaryd {} ready", build_version());
   if (sources_of(arguments).has_kafka_variables)
     spdlog::info(
         "for tools that wait for Kafka's log: [KafkaServer id={}] started, Kafka Server started, "
@@ -227,7 +226,7 @@ int rebuild_quorum(const config::Values& values, bool dry_run) {
 int configure_and_run(const DaemonArguments& arguments) {
   if (arguments.version || arguments.help) {
     const bool is_printed =
-        print_whole(arguments.version ? fmt::format("{}\n", kVersion) : config::daemon_help());
+        print_whole(arguments.version ? fmt::format("{}\n", build_version()) : config::daemon_help());
     return is_printed ? 0 : config::kExitConfigError;
   }
   if (arguments.print_defaults) return print_result(config::print_defaults());

@@ -89,6 +89,12 @@ class Lists(unittest.TestCase):
         rooms = [room for command in in_ci(r"\.ci/sanitizers .*") for room in output(*command.split(), "--list").split()]
         self.assertCountEqual(rooms, [folder.name for folder in (ROOT / "tests/unit").iterdir() if folder.is_dir()])
 
+    def test_suites_can_use_the_programs_of_the_package(self) -> None:
+        """.ci/qualify sets BIN, so a script that names the default folder of the programs has to honor it."""
+        found = output("git", "grep", "-nP", r"(ROOT|HERE|dirname).*build/release/bin(/tributaryd?)?[\"} ]|=\S*/build/release/bin$", "--",
+                       "tests", "examples", ":!tests/bench", ":!tests/ci", ":!*.md").splitlines()
+        self.assertEqual([line for line in found if not re.search(r'BIN:-|get\("BIN"|env\.BIN', line)], [])
+
 
 class Repository(unittest.TestCase):
     def setUp(self) -> None:
@@ -174,6 +180,90 @@ class Verdicts(Repository):
 
     def test_unknown_name_fails(self) -> None:
         self.assertEqual(self.run_there(".ci/run", "smoke", "smokes", check=False).returncode, 2)
+
+
+class Qualification(Repository):
+    def setUp(self) -> None:
+        """Each suite appends its name and its programs' folder to build/ran, and fails if build/NAME.fails exists."""
+        super().setUp()
+
+        def suite(name: str) -> Suite:
+            return Suite(name, 60, f"mkdir -p build/release/bin build/optimized/bin; echo {name} ${{BIN#$PWD/}} >>build/ran; "
+                                   f"[ ! -e build/{name}.stops ] || kill $(cat build/pid); [ ! -e build/{name}.fails ]")
+        groups = {"optimized": [suite("optimized-package")], "first": [suite("a"), suite("b")], "second": [suite("c")]}
+        with (self.folder / "tests/suites.py").open("a") as file:
+            print(f"GATE[:] = {[suite('build'), suite('quick')]}\nGROUPS = {groups}\nLISTS = {{'gate': GATE, **GROUPS}}\n"
+                  "SUITES[:] = sum(LISTS.values(), [])", file=file)
+        (self.folder / ".gitignore").write_text("/build/\n__pycache__/\n")
+        (self.folder / "build").mkdir()
+        self.commit()
+        self.first = self.run_there("git", "rev-parse", "HEAD").stdout[:8]
+
+    def qualify(self, *words: str) -> tuple[int, list[str], str]:
+        """The exit status, the suites that ran besides the build, and the output."""
+        (self.folder / "build/ran").write_text("")
+        done = self.run_there("sh", "-c", 'echo $$ >build/pid; exec .ci/qualify "$@"', "sh", *words, check=False)
+        ran = [line.split()[0] for line in (self.folder / "build/ran").read_text().splitlines()]
+        return done.returncode, [name for name in ran if name != "build"], done.stdout + done.stderr
+
+    def test_resumes_after_an_interruption_and_a_failure(self) -> None:
+        for marker in "a.fails", "c.stops":
+            (self.folder / "build" / marker).touch()
+        self.assertEqual(self.qualify()[:2], (130, ["optimized-package", "quick", "a", "b", "c"]))
+        self.assertIn("quick build/optimized/bin", (self.folder / "build/ran").read_text())
+        code, _, table = self.qualify("--table")
+        self.assertEqual(code, 1)
+        self.assertRegex(table, r"first .*FAILED: a.*\n.*second .*not run")
+        for marker in "a.fails", "c.stops":
+            (self.folder / "build" / marker).unlink()
+        code, ran, table = self.qualify()
+        self.assertEqual((code, ran), (0, ["a", "c"]))
+        self.assertIn("passed; repeated after a failure: a", table)
+
+    def test_results_of_an_earlier_commit_count_only_on_request(self) -> None:
+        self.assertEqual(self.qualify()[0], 0)
+        self.commit("docs/a")
+        self.assertEqual(self.qualify("--table")[0], 1)
+        self.assertEqual(self.qualify("--since", self.first, "second")[:2], (1, ["c"]))
+        code, ran, table = self.qualify("--since", self.first)
+        self.assertEqual((code, ran), (0, ["quick"]))
+        self.assertRegex(table, rf"first +\| {self.first} .*\n.*second +\| (?!{self.first})")
+        self.commit("src/b")
+        self.assertEqual(self.qualify("--since", self.first)[:2], (0, ["optimized-package", "quick"]))
+
+    def test_changed_tree_is_refused(self) -> None:
+        (self.folder / "src/a").write_text("changed")
+        self.assertEqual(self.qualify()[:2], (1, []))
+
+
+class Versions(Repository):
+    def version(self, heading: str = "") -> str:
+        if heading:
+            (self.folder / "CHANGELOG.md").write_text(f"# Changelog\n\n## {heading}\n\n## 1.1.0 (2030-01-01)\n")
+            self.commit()
+        return self.run_there("cmake/build-version", "1.2.0").stdout.strip()
+
+    def test_only_the_commit_that_dates_the_version_is_a_release(self) -> None:
+        (self.folder / "cmake").mkdir()
+        shutil.copy(ROOT / "cmake/build-version", self.folder / "cmake")
+        self.assertRegex(self.version("1.2.0 (unreleased)"), r"^1\.2\.0\+dev\.[0-9a-f]{8}$")
+        self.assertEqual(self.version("1.2.0 (2030-02-01)"), "1.2.0")
+        (self.folder / "src/a").write_text("changed")
+        self.assertRegex(self.version(), r"^1\.2\.0\+dev\.[0-9a-f]{8}\.modified$")
+        self.commit()
+        self.assertRegex(self.version(), r"^1\.2\.0\+dev\.[0-9a-f]{8}$")
+        self.assertRegex(self.version("1.2.1 (2030-03-01)"), r"^1\.2\.0\+dev")
+        shutil.rmtree(self.folder / ".git")
+        self.assertEqual(self.version(), "1.2.0+dev")
+        (self.folder / "CHANGELOG.md").write_text("## 1.2.0 (2030-02-01)\n")
+        self.assertEqual(self.version(), "1.2.0")
+
+    def test_work_after_a_release_begins_a_new_section_of_the_changelog(self) -> None:
+        """Otherwise a source archive, which has no history, would report itself as that release."""
+        version = re.findall(r"project\(tributary VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[0]
+        heading = re.findall(r"^## (.*)", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)[0]
+        if output("cmake/build-version", version).strip() != version:
+            self.assertRegex(heading, r"\(unreleased\)$", "begin CHANGELOG.md with a section for the next version")
 
 
 class ClientSuites(unittest.TestCase):

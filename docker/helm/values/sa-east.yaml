@@ -2,7 +2,7 @@
 # `tributary platform render` wrote this file; docs/deploy/kubernetes.md explains it.
 image:
   repository: registry.example/tributary
-  tag: '0.2.1'
+  tag: '0.3.0'
 replicas: 3
 resources:
   requests: {cpu: 4, memory: 8Gi}

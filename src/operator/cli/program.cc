@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "common/commands.h"
+#include "tributary/base/build_version.h"
 
 namespace tributary::cli {
 namespace {
@@ -78,7 +79,7 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   auto program = std::make_unique<CLI::App>(
       "Manage Tributary, Apache Kafka and other brokers that speak the Kafka protocol", "tributary");
   program->formatter(std::make_shared<HelpFormatter>());  // commands inherit it
-  program->set_version_flag("--version", "tributary " TRIBUTARY_VERSION);
+  program->set_version_flag("--version", fmt::format("tributary {}", build_version()));
   program->fallthrough();  // global options may also follow the command; commands inherit this
   program->require_subcommand(1);
   GlobalOptions& options = session.options;

@@ -26,6 +26,7 @@ def _install_salt(folder: Path) -> None:
 def _make_repository(folder: Path) -> None:
     """The package of this build, the same with a higher revision, and one whose broker does not start."""
     folder.mkdir()
+    run("ninja", "-C", BIN.parent, "installed")
     package = shutil.move(run("env", "REVISION=1", f"BUILD={BIN.parent}", ROOT / "packaging/deb").stdout.strip(), folder)
     tree = folder / "tree"
     run("dpkg-deb", "--raw-extract", package, tree)

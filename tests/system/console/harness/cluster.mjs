@@ -155,7 +155,7 @@ class Cluster {
 
   #run(program, words, input = "") {
     const env = {
-      PATH: `${join(ROOT, "build/release/bin")}:${process.env.PATH}`,
+      PATH: `${process.env.BIN ?? join(ROOT, "build/release/bin")}:${process.env.PATH}`,
       HOME: this.#folder,
       TRIBUTARY_BROKERS: this.address,
       AWS_ACCESS_KEY_ID: "tributary",

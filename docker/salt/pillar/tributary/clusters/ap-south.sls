@@ -1,7 +1,7 @@
 #!yaml
 # For the machines of a cluster. `tributary platform render` wrote it; docs/deploy/salt.md explains it.
 tributary:
-  version: '0.2.1'
+  version: '0.3.0'
   config:
     - salt://regions/ap-south.yaml
     - salt://closed/ap-south-closed.yaml
