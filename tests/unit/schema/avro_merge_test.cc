@@ -9,8 +9,17 @@
 namespace tributary::schema::avro_samples {
 namespace {
 
+// Merging changes which branches of a union look alike. The samples' fields and keys begin with f or v.
+simdjson::dom::element without_wrapper(simdjson::dom::element value) {
+  if (!value.is_object() || value.get_object().size() != 1) return value;
+  const auto [name, member] = *value.get_object().begin();
+  return name.starts_with('f') || name.starts_with('v') ? value : member;
+}
+
 // Numbers may have become doubles and strings bytes, and objects may have further members that are null.
 void expect_kept(simdjson::dom::element before, simdjson::dom::element after) {
+  before = without_wrapper(before);
+  after = without_wrapper(after);
   if (before.is_number()) {
     EXPECT_FLOAT_EQ(static_cast<float>(before.get_double().value()),
                     static_cast<float>(after.get_double().value()));

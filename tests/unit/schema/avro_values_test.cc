@@ -53,6 +53,25 @@ TEST(AvroValues, AreReadAsTheyWereWritten) {
   for (const auto& [type, written, read] : cases) EXPECT_EQ(round_trip(type, written), in_json(read));
 }
 
+TEST(AvroValues, BranchesThatLookAlikeAreNamed) {
+  const std::string x = "{'name':'x','type':'int'}", map = "{'type':'map','values':'int'}";
+  const std::string events =
+      "['null'," + record_of("Pay", x) + "," + record_of("Refund", x) + "," + record_of("Other", "") + "]";
+  for (const char* json : {"{'Pay':{'x':1}}", "{'Refund':{'x':1}}", "{}", "null"})
+    EXPECT_EQ(round_trip(events, json), in_json(json));
+  for (const char* json : {"{'Pay':{'x':1}}", "{'map':{'x':1}}"})
+    EXPECT_EQ(round_trip("[" + map + "," + record_of("Pay", x) + "]", json), in_json(json));
+
+  const SchemaPtr schema = avro_of(events);
+  const auto found = [&](const std::vector<std::string>& path) {
+    std::forward_list<std::string> texts;
+    return schema->seeker()->seek(longs({2, 7}), path, texts);
+  };
+  EXPECT_EQ(found({"Refund", "x"}), FieldValue(int64_t{7}));
+  EXPECT_EQ(found({"x"}), FieldValue(int64_t{7})) << "filters that were written without the name";
+  EXPECT_EQ(found({"Pay"}), FieldValue());
+}
+
 TEST(AvroValues, JsonThatDoesNotFitIsRefusedWithItsPlace) {
   const std::string type = record_of("A", "{'name':'b','type':['null',{'type':'array','items':" +
                                               record_of("B", "{'name':'n','type':'int'}") + "}]}");

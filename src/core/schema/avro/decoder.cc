@@ -30,7 +30,9 @@ class JsonWriter {
   bool is_full() const { return out_.size() - begin_ > longest_; }
 
   bool put(const Node* type, size_t depth) {
-    if (!in_.take_branch(type)) return false;
+    bool is_wrapped = false;
+    if (!in_.take_branch(type, is_wrapped)) return false;
+    if (is_wrapped) return put_wrapped(*type, depth);
     if (!has_parts(*type)) {
       Scalar value;
       if (!in_.take_scalar(*type, value)) return false;
@@ -43,6 +45,13 @@ class JsonWriter {
     if (out_.back() == ',') out_.pop_back();
     out_ += type->kind == Kind::kArray ? ']' : '}';
     return !is_full();
+  }
+
+  bool put_wrapped(const Node& branch, size_t depth) {
+    out_ += '{';
+    if (!put_member(branch.label(), &branch, depth)) return false;
+    out_.back() = '}';
+    return true;
   }
 
   bool put_parts(const Node& type, size_t depth) {
@@ -140,7 +149,10 @@ FieldValue FieldSeeker::seek(ByteView data, std::span<const std::string> path,
   Input in(data);
   const Node* type = &root_;
   for (const std::string& step : path) {
-    type = in.take_branch(type) ? move_to(in, *type, step) : nullptr;
+    bool is_wrapped = false;
+    if (!in.take_branch(type, is_wrapped)) return {};
+    if (is_wrapped && step == type->label()) continue;  // a path may also omit this step
+    type = move_to(in, *type, step);
     if (type == nullptr) return {};
   }
   Scalar value;

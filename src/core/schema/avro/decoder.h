@@ -1,5 +1,5 @@
-// Reads Avro's binary encoding: all of it as JSON, or single fields. A union has no wrapper in the JSON, and
-// dates and times are numbers.
+// Reads Avro's binary encoding: all of it as JSON, or single fields. Dates and times are numbers. A union has
+// no wrapper in the JSON, except for branches that would look alike: {"Refund": {"x": 1}}.
 #pragma once
 #include "tributary/schema/seeker.h"
 #include "types.h"

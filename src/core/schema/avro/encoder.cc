@@ -219,7 +219,18 @@ class BinaryWriter {
     return false;
   }
 
+  // Returns the branch that `json` names, if it can be a wrapper such as {"long": 1}.
+  std::optional<size_t> named_branch(const Node& type, const JsonTree& json) {
+    if (json.is != Is::kObject || json.parts.size() != 1) return std::nullopt;
+    for (size_t i = 0; i < type.branches.size() && --steps_left_ >= 0; ++i)
+      if (type.branches[i]->label() == json.parts[0].key) return i;
+    return std::nullopt;
+  }
+
   bool put_union(const Node& type, const JsonTree& json) {
+    const auto named = named_branch(type, json);
+    if (named && defaults_ == 0 && type.is_wrapped[*named] && put_branch(type, *named, json.parts[0]))
+      return true;
     std::pair<std::string, Fault> deepest{"", {Fault::Is::kMisfit, &type, &json}};  // it tells the most
     for (const Change change : {Change::kNone, Change::kSmall, Change::kLarge}) {
       for (size_t i = 0; i < type.branches.size() && --steps_left_ >= 0; ++i) {
@@ -228,9 +239,7 @@ class BinaryWriter {
         if (path_.size() > deepest.first.size()) deepest = {path_, fault_};
       }
     }
-    const bool may_be_wrapper = json.is == Is::kObject && json.parts.size() == 1;
-    for (size_t i = 0; may_be_wrapper && i < type.branches.size() && steps_left_ >= 0; ++i)
-      if (type.branches[i]->label() == json.parts[0].key) return put_branch(type, i, json.parts[0]);
+    if (named) return put_branch(type, *named, json.parts[0]);
     std::tie(path_, fault_) = std::move(deepest);
     return false;
   }

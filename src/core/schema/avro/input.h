@@ -61,10 +61,16 @@ class Input {
 
   // If `type` is a union, it becomes the branch that the data has.
   bool take_branch(const Node*& type) {
+    bool is_wrapped = false;
+    return take_branch(type, is_wrapped);
+  }
+
+  bool take_branch(const Node*& type, bool& is_wrapped) {
     if (type->kind != Kind::kUnion) return true;
     int64_t branch = 0;
     if (!take_long(branch)) return false;
     if (static_cast<uint64_t>(branch) >= type->branches.size()) return refuse("the union has no such branch");
+    is_wrapped = type->is_wrapped[static_cast<size_t>(branch)];
     type = type->branches[static_cast<size_t>(branch)];
     return true;
   }

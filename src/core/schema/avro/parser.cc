@@ -334,6 +334,25 @@ class TypeReader {
   const Node* record_ = nullptr;                                     // which has that field
 };
 
+// As JSON, two records with the same field names look alike, and so do a map and any record.
+void mark_wrapped_branches(Node& type) {
+  const auto names_of = [](const Node& record) {
+    std::vector<std::string_view> names;
+    names.reserve(record.places.size());
+    for (const auto& [name, place] : record.places) names.push_back(name);
+    return names;
+  };
+  std::map<std::vector<std::string_view>, int> records;
+  bool has_map = false;
+  for (const Node* branch : type.branches) {
+    if (branch->kind == Kind::kRecord) ++records[names_of(*branch)];
+    has_map |= branch->kind == Kind::kMap;
+  }
+  for (const Node* branch : type.branches)
+    type.is_wrapped.push_back(branch->kind == Kind::kRecord ? has_map || records.at(names_of(*branch)) > 1
+                                                            : branch->kind == Kind::kMap && !records.empty());
+}
+
 }  // namespace
 
 Status parse_types(std::string_view text, const NamedTypes& imported, Origin origin, Types& types) {
@@ -343,6 +362,7 @@ Status parse_types(std::string_view text, const NamedTypes& imported, Origin ori
   TypeReader reader(imported, origin, types);
   TRIBUTARY_TRY(reader.read_all(*json));
   TRIBUTARY_TRY(check_depth(*types.root, deepest));
+  for (Node& type : types.nodes) mark_wrapped_branches(type);
   if (origin != Origin::kNew) return {};
   TRIBUTARY_TRY(check_defaults(types));
   if (!reader.uses_names_early()) return {};

@@ -45,6 +45,7 @@ struct Node {
   int32_t scale = 0;
   const Node* items = nullptr;        // of an array or a map
   std::vector<const Node*> branches;  // of a union
+  std::vector<bool> is_wrapped;       // by branch: JSON names it, as it looks like another
   std::vector<Field> fields;
   std::vector<std::string> symbols;
   std::map<std::string, size_t, std::less<>> places;  // of the fields or symbols
