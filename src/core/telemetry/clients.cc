@@ -83,7 +83,8 @@ void Clients::store(ClientReport report, Pushed pushed) {
   dropped_.series += keep_coarsest(pushed.series, std::min(kMostSeriesOfClient, limits_.series - series_));
   if (pushed.series.empty()) return;
   series_ += pushed.series.size();
-  report.group = pushed.group.empty() && before ? before->group : std::move(pushed.group);
+  report.group = std::move(pushed.group);
+  if (report.group.empty() && before) report.group = before->group;
   report.series = std::move(pushed.series);
   found->second.report = std::make_shared<const ClientReport>(std::move(report));
 }

@@ -207,7 +207,7 @@ Status Registry::adopt(const schema::Promotion& promotion, Clock::time_point dea
     next.outcome.records = schema::adopt(promotion, *next.state.store);
     if (next.outcome.records.empty()) return {};
     if (Clock::now() >= deadline) return fail(Errc::kBusy, "the topic _schemas could not be written in time");
-    const Status appended = append(next);
+    Status appended = append(next);
     if (!appended && appended.error().code != Errc::kBusy) return appended;
     if (!appended) follower.pause(kStaleAfterMiss);
     TRIBUTARY_TRY(follower.catch_up(Topics::kOwn, deadline));

@@ -74,8 +74,8 @@ class ColumnPlanner {
       if (!is_stable_ || columns.back().shape != Shape::kMicros) continue;
       columns.push_back(columns.back());
       columns.back().shape = Shape::kNanos;
-      const std::string rest =
-          name + (type.FindFieldByName(name + "__nanos") != nullptr ? "[nanos]" : "__nanos");
+      std::string rest = name + "__nanos";
+      if (type.FindFieldByName(rest) != nullptr) rest = name + "[nanos]";
       record.fields.push_back({rest, use_of(columns.back(), schema.add({Kind::kInt}))});
     }
     open_.pop_back();

@@ -77,7 +77,7 @@ class Adoption {
         !std::ranges::all_of(store_.in_each_context(source.id), is_same))
       return nullptr;
     const bool is_of_topic = subject_of(source.subject, target).is_of_topic;
-    if (const VersionPtr known = find_in(target, source, is_of_topic)) {
+    if (VersionPtr known = find_in(target, source, is_of_topic)) {
       if (!is_of_topic || !source.is_deleted || known->is_deleted || known->number != source.number ||
           !store_.referrers(*known).empty())
         return known;
