@@ -159,10 +159,13 @@ class Partition {
 
   // DeleteRecords; -1 means the high watermark, and OFFSET_OUT_OF_RANGE an offset above it.
   wire::ErrorCode delete_records_before(Offset offset);
-  // For a mirror: deletes the records below `offset` that the log has, each as soon as it is committed.
-  void delete_once_committed(Offset offset);
-  // The same for records that retention has deleted at the source. These also wait for hold_retention_at().
+  // For a mirror: deletes the records below `offset` that the log has, each as soon as it is committed and
+  // hold_retention_at() allows it.
   void expire_once_committed(Offset offset);
+  // The same for records that DeleteRecords has removed at the source. These should not wait for long.
+  void delete_once_committed(Offset offset);
+  // The end of the committed records that delete_once_committed() has been asked to delete.
+  Offset urgent_deletion_end() const { return std::min(urgently_expired_until_, high_watermark_); }
   // Deletes what has been asked for, as far as it is allowed now.
   void delete_what_waits();
   // A client has deleted the records below this offset. Replicas learn it from their leader, and store it
@@ -273,7 +276,7 @@ class Partition {
   int64_t keeps_tombstones_until_ms_ = INT64_MIN;
   Offset deleted_until_ = 0;
   Offset asked_start_ = 0;
-  Offset expired_until_ = 0;
+  Offset expired_until_ = 0, urgently_expired_until_ = 0;
   Offset acknowledged_alone_ = 0;  // the end of what was appended with acks=1
   uint64_t visible_bytes_ = 0;
   uint64_t appended_bytes_ = 0;

@@ -117,6 +117,7 @@ void LedPartition::start_interval() { shard_.archive().start_interval(place()); 
 void LedPartition::on_archived() {
   is_over_limit_ = is_over_limit_ && upload_.waiting_bytes() > shard_.archive().most_waiting_bytes();
   allow_deletion();
+  if (deletion_end_ > log().start_offset()) delete_what_waits_soon();
   std::erase_if(waiting_, [this](const auto& one) {
     if (upload_.next() >= one.first) shard_.post(one.second);
     return upload_.next() >= one.first;
@@ -138,7 +139,18 @@ void LedPartition::on_progress(replica::Partition& partition, replica::ProgressH
     shard_.archive().service().state->note_deletion();
   // Records that need a new schema may be uploaded at any moment.
   if (shard_.node().schemas.known != nullptr && wire::holds_schemas(partition.name().topic)) upload_.flush();
+  if (partition.urgent_deletion_end() > deletion_end_) {
+    deletion_end_ = partition.urgent_deletion_end();
+    upload_.flush();
+  }
   if (upload_.waiting_bytes() > shard_.archive().most_waiting_bytes()) give_up_oldest();
+}
+
+// Not at once, because a deletion calls back into the upload.
+void LedPartition::delete_what_waits_soon() {
+  shard_.post([&shard = shard_, topic = partition_.topic_id(), index = partition_.name().partition] {
+    if (replica::Partition* partition = shard.find_partition(topic, index)) partition->delete_what_waits();
+  });
 }
 
 // The operator would rather lose the oldest records than have a full disk.

@@ -47,12 +47,14 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   void on_lost(const archive::OffsetRange& offsets) override;
   void on_progress(replica::Partition& partition, replica::ProgressHook& hook) override;
   void give_up_oldest();
+  void delete_what_waits_soon();
 
   Shard& shard_;
   replica::Partition& partition_;
   const uint64_t term_;
   archive::PartitionUpload upload_;
   Offset log_start_ = partition_.log().start_offset();  // at the last look
+  Offset deletion_end_ = 0;                             // of a mirror, at the last look
   replica::ProgressHook hook_;
   std::vector<std::pair<Offset, std::function<void()>>> waiting_;  // see when_uploaded()
   bool is_over_limit_ = false;  // more than tributary.archive.max.waiting.bytes wait

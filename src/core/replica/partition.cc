@@ -255,8 +255,11 @@ ErrorCode Partition::delete_records_before(Offset offset) {
 }
 
 void Partition::delete_once_committed(Offset offset) {
-  asked_start_ = std::max(asked_start_, std::min(offset, log_->end_offset()));
-  delete_what_waits();
+  expire_once_committed(offset);
+  offset = std::min(offset, log_->end_offset());
+  if (offset <= std::max(urgently_expired_until_, log_->start_offset())) return;
+  urgently_expired_until_ = offset;
+  notify_progress();  // the archive uploads these records now
 }
 
 void Partition::expire_once_committed(Offset offset) {

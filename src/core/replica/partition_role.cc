@@ -68,7 +68,7 @@ void Partition::leave_role() {
   leader_ = kNoNode;
   kept_from_ = INT64_MAX;
   archived_end_ = 0;
-  asked_start_ = expired_until_ = 0;
+  asked_start_ = expired_until_ = urgently_expired_until_ = 0;
   acknowledged_alone_ = 0;
   fail_all(uncommitted_, ErrorCode::kNotLeaderOrFollower);
   for (auto waiting = std::exchange(awaiting_sync_, {}); SyncWaiter & one : waiting) {

@@ -42,6 +42,21 @@ void first_records_of_an_empty_mirror_expire(Site& site) {
   EXPECT(says(platform.run("verify"), 1, {"orders-0: missing offsets 0 to 99"}));
 }
 
+void mirror_archives_what_its_source_trims(Site& site) {
+  Owing platform(site);
+  platform.use_archive();
+  platform.description["archive"]["interval.ms"] = 3'600'000;
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 100});
+  platform.centre.expect_records("eu.orders", Range{0, 100});
+  platform.eu.tool("topic trim-prefix orders -o 100 --no-confirm");
+  platform.eu.produce("orders", Range{100, 101});
+  platform.centre.expect_records("eu.orders", Range{100, 101});
+  const Words archived = stored_segments("eu.orders");
+  EXPECT(!archived.empty() && offsets_of(archived.front()).first == 0);
+  EXPECT(says(platform.centre.attempt("archive verify eu.orders"), 0));
+}
+
 void older_records_than_the_flow_are_not_owed(Site& site) {
   Owing platform(site);
   const Json flows = std::exchange(platform.link()["flows"], Json::array({platform.link()["flows"][0]}));
@@ -459,6 +474,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(files_of_a_gathered_topic_are_lost),
                                        SCENARIO(failback_names_groups_that_stay_behind),
                                        SCENARIO(files_of_a_late_hour_are_lost),
+                                       SCENARIO(mirror_archives_what_its_source_trims),
                                        SCENARIO(verify_waits_once_for_the_store)});
 
 }  // namespace

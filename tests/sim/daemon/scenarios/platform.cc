@@ -3,16 +3,19 @@
 #include <fstream>
 
 #include "scenarios/archived.h"
+#include "tributary/base/build_version.h"
 
 namespace tributary::sim::daemon {
 
 Platform::Platform(Site& site, const Words& regions) : site_(site) {
   description = Json::parse(R"({
-    "name": "ads", "image": "tributary", "version": "0.2.1", "artifacts": "https://artifacts.example",
+    "name": "ads", "image": "tributary", "artifacts": "https://artifacts.example",
     "secrets": "none",
     "links": [{"to": "central", "metadata_refresh_ms": 1000, "flows": [
       {"name": "wins", "topics": "bids", "mode": "gather", "into": "bids", "filter": "not value =~ \"loss\""},
       {"name": "whole", "topics": "orders", "mode": "mirror", "into": "{link}.{topic}"}]}]})");
+  const std::string_view build = build_version();
+  description["version"] = build.substr(0, build.find('+'));
   link()["from"] = regions;
   while (site.cluster.nodes.size() < 9) site.cluster.add_node("broker,controller", 1, true);
   Words names = regions;
