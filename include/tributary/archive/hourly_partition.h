@@ -53,9 +53,13 @@ class HourlyPartition {
   // Writes all remaining files of a deleted topic's partition.
   Status finish(TimestampMs now);
 
-  // Makes the files again that have the record at `offset`, also those of predecessors, and returns their
-  // keys. It stores only the `wanted` ones.
-  Result<std::vector<std::string>> remake(Offset offset, const std::set<std::string>& wanted);
+  struct Remade {
+    std::vector<std::string> keys;
+    bool has_untyped_values = false;  // among the records of the files that were stored, or next to them
+  };
+  // Makes the files again that have the record at `offset`, also those of predecessors. It stores only the
+  // `wanted` ones.
+  Result<Remade> remake(Offset offset, const std::set<std::string>& wanted);
 
   void check_invariants() const;
 
@@ -87,7 +91,7 @@ class HourlyPartition {
   Status write(const Timeline& timeline, const HourlyDecision& decision);
   Status make_files(const Timeline& timeline, const HourlyDecision& decision, RegisteredColumns& registered,
                     const std::function<Status(const HourlyFiles&)>& take);
-  Status remake_own(Offset offset, const std::set<std::string>& wanted, std::vector<std::string>& keys);
+  Status remake_own(Offset offset, const std::set<std::string>& wanted, Remade& remade);
   void move_behind(const HourlyDecision& decision);
 
   const HourlyTarget& target_;

@@ -294,7 +294,12 @@ struct RemadeFile {
 
   void cells(auto& f) { f.cells(key); }
 };
-inline constexpr Question<FilesToRemake, List<RemadeFile>> kRemakeFiles{kArchiveQuestion, "remake"};
+struct RemadeFiles : List<RemadeFile> {
+  bool has_untyped_values = false;  // in the files that were written
+
+  void fields(auto& f) { List::fields(f), f("has_untyped_values", has_untyped_values); }
+};
+inline constexpr Question<FilesToRemake, RemadeFiles> kRemakeFiles{kArchiveQuestion, "remake"};
 
 struct SomeRows {  // of an hourly file
   std::string key;

@@ -5,6 +5,7 @@
 #include "api/services.h"
 #include "shard/within.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::broker {
 namespace {
@@ -99,7 +100,8 @@ void delete_everywhere(Shard& here, replica::Partition& partition, Offset before
 ErrorCode check(const replica::Partition& partition) {
   if (control::is_internal_topic(partition.name().topic)) return ErrorCode::kInvalidTopicException;
   const storage::LogConfig& config = partition.log().config();
-  return config.compact_policy && !config.delete_policy ? ErrorCode::kPolicyViolation : ErrorCode::kNone;
+  const bool keeps_all = config.compact_policy || wire::holds_schemas(partition.name().topic);
+  return keeps_all && !config.delete_policy ? ErrorCode::kPolicyViolation : ErrorCode::kNone;
 }
 
 }  // namespace

@@ -151,9 +151,9 @@ Result<Parts> remake_files(ArchiveService& service, const std::string& question)
     return fail(Errc::kInvalidArgument, "the request does not specify hourly files of this cluster");
   TRIBUTARY_TRY(service.hold_watch->allow_writes());
   archive::HourlyPartition files(service.hourly_writer->target(), address);
-  TRIBUTARY_ASSIGN(auto keys, files.remake(asked.offset, {asked.keys.begin(), asked.keys.end()}));
-  reports::List<reports::RemadeFile> remade;
-  for (std::string& key : keys) {
+  TRIBUTARY_ASSIGN(auto made, files.remake(asked.offset, {asked.keys.begin(), asked.keys.end()}));
+  reports::RemadeFiles remade{{}, made.has_untyped_values};
+  for (std::string& key : made.keys) {
     if (std::ranges::count(asked.keys, key) > 0) spdlog::warn("rewrote {} at an operator's request", key);
     remade.items.push_back({std::move(key)});
   }

@@ -15,7 +15,9 @@ constexpr size_t kMostNamedDifferences = 9;
 std::string_view advice_for(const declared::Difference& one) {
   if (one.step == Step::kRecreate)
     return "remove it from the file, or create it again with 'tributary apply'";
-  if (one.step == Step::kPassword) return "correct the file, or run 'tributary apply --passwords'";
+  if (one.step == Step::kPassword)
+    return "correct the file, or set that password with 'tributary user passwd' or 'tributary apply "
+           "--passwords'";
   if (one.step == Step::kChange) return "correct the file, or run 'tributary apply'";
   return one.reason;
 }

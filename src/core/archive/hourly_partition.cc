@@ -256,19 +256,18 @@ Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& de
 
 // ---- lost files
 
-Result<std::vector<std::string>> HourlyPartition::remake(Offset offset, const std::set<std::string>& wanted) {
-  std::vector<std::string> keys;
-  TRIBUTARY_TRY(remake_own(offset, wanted, keys));
+Result<HourlyPartition::Remade> HourlyPartition::remake(Offset offset, const std::set<std::string>& wanted) {
+  Remade remade;
+  TRIBUTARY_TRY(remake_own(offset, wanted, remade));
   TRIBUTARY_ASSIGN(const auto topics, find_predecessors(target_, HourlyTopic::of(address_), std::nullopt));
   for (const HourlyTopic& topic : topics)
     TRIBUTARY_TRY(
-        HourlyPartition(target_, topic.partition(address_.partition)).remake_own(offset, wanted, keys));
-  return keys;
+        HourlyPartition(target_, topic.partition(address_.partition)).remake_own(offset, wanted, remade));
+  return remade;
 }
 
 // A file with only a part of its rows would hide the loss of the others.
-Status HourlyPartition::remake_own(Offset offset, const std::set<std::string>& wanted,
-                                   std::vector<std::string>& keys) {
+Status HourlyPartition::remake_own(Offset offset, const std::set<std::string>& wanted, Remade& remade) {
   TRIBUTARY_ASSIGN(const auto decisions, decisions_with(target_.store, address_, offset));
   options_ = target_.options;
   TRIBUTARY_ASSIGN(options_.values, target_.schema_of(address_.topic));
@@ -283,8 +282,10 @@ Status HourlyPartition::remake_own(Offset offset, const std::set<std::string>& w
     RegisteredColumns registered;
     TRIBUTARY_TRY(make_files(timeline, decision, registered, [&](const HourlyFiles& made) -> Status {
       for (const HourlyFiles::File& file : made.files) {
-        const std::string& key = keys.emplace_back(target_.folder + file.name);
-        if (wanted.contains(key)) TRIBUTARY_TRY(target_.files.put(key, file.content));
+        const std::string& key = remade.keys.emplace_back(target_.folder + file.name);
+        if (!wanted.contains(key)) continue;
+        TRIBUTARY_TRY(target_.files.put(key, file.content));
+        remade.has_untyped_values |= made.unparsed > 0 || !registered.warnings().empty();
       }
       return {};
     }));

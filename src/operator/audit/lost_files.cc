@@ -19,6 +19,7 @@ class Rewriter {
   // Writes the lost files of all groups that have offsets of the finding.
   Status repair(const Finding& finding);
   RewrittenFiles written;
+  std::set<std::string> untyped_topics;  // whose new files have values without typed fields
 
  private:
   Status list_files(const std::string& topic);
@@ -51,6 +52,7 @@ Result<std::vector<HourlyFile>> Rewriter::remake(const Subject& subject, Offset 
   TRIBUTARY_ASSIGN(const auto answer, side_.ask_store([&] {
     return ops::ask_archive(side_.session(), reports::kRemakeFiles, asked);
   }));
+  if (answer.has_untyped_values) untyped_topics.insert(subject.topic);
   std::vector<HourlyFile> made;
   for (const auto& [key] : answer.items) {
     auto file = parse_hourly_file(
@@ -152,6 +154,13 @@ Result<RewrittenFiles> rewrite_hourly_files(ops::Session& session, const Rewrite
     if (repaired && finding.kind != Kind::kMissing && rewriter.written.files.size() == before)
       left.push_back(std::move(finding));
   }
+  for (const std::string& topic : rewriter.untyped_topics)
+    session.report.warn(fmt::format(
+        "the new files of {} have values without typed fields, which are stored as bytes. If their schema "
+        "was "
+        "deleted or changed, the lost files had these fields: restore it, delete the new files, and run this "
+        "command again",
+        topic));
   if (!options.dry_run && !session.report.failed()) left = audit_hourly_files(place, scope).findings;
   for (const Finding& finding : left)
     report_left(session.report, finding, fmt::format("{}: {}", name_of(finding.kind), finding.reason));

@@ -9,6 +9,7 @@
 #include "plans/partition_records.h"
 #include "plans/placement.h"
 #include "tributary/base/assert.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::control {
 namespace {
@@ -62,6 +63,9 @@ class PartitionCreator {
     if (!existing) {
       return refuse(ErrorCode::kUnknownTopicOrPartition, "This server does not host this topic-partition.");
     }
+    if (wire::holds_schemas(topic.name) && !context_.values.get_string("schema.registry.listen").empty())
+      return refuse(ErrorCode::kPolicyViolation,
+                    "The schema registry uses only one partition of this topic.");
     TRIBUTARY_TRY_API(check_count(topic, *existing));
     auto replicas = topic.assignments ? assigned(topic, *existing) : placed(topic, *existing);
     TRIBUTARY_TRY_API(replicas);

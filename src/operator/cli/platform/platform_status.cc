@@ -28,8 +28,10 @@ std::vector<std::pair<std::string, std::string>> platform_faults(const std::vect
   for (const ClusterState& state : states) {
     for (const std::string& fault : state.faults) faults.emplace_back(state.described->title, fault);
     if (strict) {
-      for (const std::string& text : mild_differences(state))
-        faults.emplace_back(state.described->title, text);
+      std::vector<std::string> texts = mild_differences(state);
+      // Only the brokers can compare passwords. What else they report is among the differences already.
+      if (texts.empty() && state.health) texts = state.health->differing_declarations;
+      for (const std::string& text : texts) faults.emplace_back(state.described->title, text);
     }
     for (const LinkStatus& link : state.links) {
       const std::string subject = fmt::format("link {} -> {}", link.name, state.described->title);

@@ -155,6 +155,10 @@ Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOpti
     session.report.footnote(fmt::format("{} mirror(s) would {}", changes.size(), move.effect));
   if (options.dry_run && move.to == kFailover.to)
     session.report.warn_last(describe_uncopied_records(session, options.name, done));
+  if (options.dry_run && move.to == kFailover.to)
+    session.report.footnote(
+        "consumer groups continue from the offsets that were last copied, so they may process some records "
+        "again");
   return done;
 }
 

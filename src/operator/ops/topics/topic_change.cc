@@ -12,6 +12,7 @@
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/create_partitions.h"
 #include "tributary/wire/messages/delete_topics.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::ops {
 namespace {
@@ -81,6 +82,8 @@ std::string loss_of_topic(const TopicInfo& topic, std::optional<uint64_t> record
   if (records)
     held = *records == 0 ? "no records" : "about " + number_of(static_cast<int64_t>(*records), "record");
   if (topic.internal) held += "; the brokers keep consumer group offsets or transaction state in this topic";
+  if (wire::holds_schemas(topic.name))
+    held += "; records that use the schemas in this topic could no longer be decoded";
   return fmt::format("topic {} would be deleted, with {} partition{} and {}", topic.name, partitions,
                      partitions == 1 ? "" : "s", held);
 }

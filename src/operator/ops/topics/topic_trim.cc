@@ -9,6 +9,7 @@
 #include "tributary/ops/spans.h"
 #include "tributary/ops/topic_verbs.h"
 #include "tributary/wire/messages/delete_records.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::ops {
 namespace {
@@ -93,11 +94,13 @@ Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOpt
   std::erase_if(topics.topics, [&](const TopicInfo& topic) {
     const auto policy =
         read_config(session.cluster(), {ConfigResource::Type::kTopic, topic.name}, "cleanup.policy");
-    const bool is_refused = policy == "compact";
-    if (is_refused)
-      session.report.failure(topic.name, wire::ErrorCode::kPolicyViolation,
-                             "the topic is only compacted; add delete to its cleanup.policy first");
-    return is_refused;
+    const bool has_schemas = topic.name.starts_with(wire::kLinkedSchemasPrefix);
+    if (!has_schemas && policy != "compact") return false;
+    session.report.failure(topic.name, wire::ErrorCode::kPolicyViolation,
+                           has_schemas
+                               ? "records cannot be decoded without the schemas in this topic"
+                               : "the topic is only compacted; add delete to its cleanup.policy first");
+    return true;
   });
   return plan(session, topics, bound);
 }

@@ -75,9 +75,41 @@ void topic_is_protected_and_may_have_foreign_records(Site& site) {
   says(site.attempt("topic delete _schemas"), 1, {"cannot be decoded"});
   says(site.attempt("config set --topic _schemas cleanup.policy=delete"), 1, {"holds the schemas"});
   says(site.attempt("config set --topic _schemas schema.validation.value=subject"), 1, {"holds the schemas"});
+  says(site.attempt("topic add-partitions _schemas -n 1"), 1, {"only one partition"});
   site.produce_with_keys("_schemas", {"no", "schema"});
   EXPECT(register_schema(site, 2, "s", 8) == id + 1);
   EXPECT(site.metric(2, "tributary_schema_skipped_records") == 2);
+}
+
+void copied_schemas_cannot_be_trimmed(Site& site) {
+  Platform platform(site, {"eu"});
+  begin(platform);
+  const int id = register_schema(site, 1, "bids-value", 7);
+  EVENTUALLY(number_of_schema(site, 4, id) == 7);
+  const Operator central = platform.at("central");
+  EXPECT(says(central.attempt("topic trim-prefix _schemas.eu -o end --no-confirm"), 1, {"POLICY_VIOLATION"}));
+  EXPECT(says(central.attempt("topic delete _schemas.eu --dry-run"), 0, {"could no longer be decoded"}));
+}
+
+void rewritten_file_lacks_a_deleted_schema(Site& site) {
+  use_hourly_files(site, "orders");
+  form(site);
+  site.tool("topic create orders -p 1");
+  wire::BatchBuilder batch({});
+  const std::string value = value_with_schema(register_schema(site, 1, "orders-value", 1), "win");
+  batch.append(hour(3), std::nullopt, as_bytes(value));
+  EXPECT(produce_at_leader(site.cluster, {"orders", 0}, batch.build()).error == ErrorCode::kNone);
+  EVENTUALLY(keys_with({".avro"}).size() == 1 && keys_with({"_SUCCESS"}).size() == 1);
+  const auto rewrite_warns = [&] {
+    lose(keys_with({".avro"}));
+    const Outcome outcome = site.attempt("archive rewrite-hourly");
+    EXPECT(says(outcome, 0) && has(outcome.output, "WRITTEN"));
+    return has(outcome.errors, "without typed fields");
+  };
+  EXPECT(!rewrite_warns());
+  for (const char* path : {"/subjects/orders-value", "/subjects/orders-value?permanent=true"})
+    EXPECT(call_registry(site, 1, "DELETE", path).is_array());
+  EVENTUALLY(rewrite_warns());
 }
 
 void known_ids_are_served_without_the_topic(Site& site) {
@@ -356,18 +388,26 @@ void recovered_region_gives_no_id_twice(Site& site) {
   EXPECT(number_of_schema(site, 4, second) == 2);
 }
 
-const Subject kSubject(
-    "schemas",
-    {SCENARIO(writers_on_all_brokers_with_kills), SCENARIO(deletion_is_seen_everywhere),
-     SCENARIO(topic_is_protected_and_may_have_foreign_records),
-     SCENARIO(known_ids_are_served_without_the_topic), SCENARIO(topic_demands_a_schema),
-     SCENARIO(no_registry_no_demand), SCENARIO(regions_register_while_cut_off),
-     SCENARIO(filter_asks_the_source), SCENARIO(pattern_for_all_topics_spares_the_own_schemas),
-     SCENARIO(described_schemas_are_applied), SCENARIO(records_wait_for_their_schema),
-     SCENARIO(link_that_may_only_describe_the_schemas_copies_the_records),
-     SCENARIO(records_wait_for_their_schema_on_a_second_link), SCENARIO(restored_topic_owns_its_subject),
-     SCENARIO(replay_compares_keys_by_their_schema), SCENARIO(subjects_follow_a_failover_and_back),
-     SCENARIO(link_does_not_wait_for_the_own_schemas), SCENARIO(recovered_region_gives_no_id_twice)});
+const Subject kSubject("schemas", {SCENARIO(writers_on_all_brokers_with_kills),
+                                   SCENARIO(deletion_is_seen_everywhere),
+                                   SCENARIO(topic_is_protected_and_may_have_foreign_records),
+                                   SCENARIO(copied_schemas_cannot_be_trimmed),
+                                   SCENARIO(rewritten_file_lacks_a_deleted_schema),
+                                   SCENARIO(known_ids_are_served_without_the_topic),
+                                   SCENARIO(topic_demands_a_schema),
+                                   SCENARIO(no_registry_no_demand),
+                                   SCENARIO(regions_register_while_cut_off),
+                                   SCENARIO(filter_asks_the_source),
+                                   SCENARIO(pattern_for_all_topics_spares_the_own_schemas),
+                                   SCENARIO(described_schemas_are_applied),
+                                   SCENARIO(records_wait_for_their_schema),
+                                   SCENARIO(link_that_may_only_describe_the_schemas_copies_the_records),
+                                   SCENARIO(records_wait_for_their_schema_on_a_second_link),
+                                   SCENARIO(restored_topic_owns_its_subject),
+                                   SCENARIO(replay_compares_keys_by_their_schema),
+                                   SCENARIO(subjects_follow_a_failover_and_back),
+                                   SCENARIO(link_does_not_wait_for_the_own_schemas),
+                                   SCENARIO(recovered_region_gives_no_id_twice)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::schemas

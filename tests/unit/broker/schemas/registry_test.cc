@@ -6,6 +6,7 @@
 #include "running_broker.h"
 #include "tributary/base/json.h"
 #include "tributary/schema/framing.h"
+#include "tributary/wire/messages/delete_records.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::broker::test {
@@ -73,6 +74,19 @@ TEST_P(RegistryTest, ConditionalAppend_OnlyAtTheEndOfTheLog) {
   EXPECT_EQ(append_at(1), ErrorCode::kInvalidUpdateVersion);
   EXPECT_EQ(append_at(0), ErrorCode::kNone);
   EXPECT_EQ(append_at(0), ErrorCode::kInvalidUpdateVersion);
+}
+
+TEST_P(RegistryTest, CopiedSchemas_CannotBeTrimmed) {
+  RunningBroker running(with_registry());
+  Client client = running.client();
+  const Topic topic = create_topic(client, "_schemas.eu", 1, {{"retention.ms", "-1"}});
+  ASSERT_EQ(produce(client, topic).error, ErrorCode::kNone);
+  wire::DeleteRecordsRequest request;
+  auto& asked = request.topics.emplace_back();
+  asked.name = "_schemas.eu";
+  asked.partitions.emplace_back().offset = -1;
+  EXPECT_EQ(client.call<wire::DeleteRecordsResponse>(request, 2)->topics.at(0).partitions.at(0).error_code,
+            ErrorCode::kPolicyViolation);
 }
 
 TEST_P(RegistryTest, Demand_ChecksEachRecordAndSaysWhy) {
