@@ -6,6 +6,7 @@
 
 #include "fake_broker.h"
 #include "tributary/link/placement.h"
+#include "tributary/ops/batches.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/describe_configs.h"
@@ -115,6 +116,21 @@ class Replay : public testing::Test {
   wire::ErrorCode archive_error_{};
   std::atomic<bool> has_asked_the_archive_ = false;
 };
+
+TEST_F(Replay, LeaderIsNoLongerListed_ReadsFromItsSuccessor) {
+  put(50, {"a", "b"});
+  broker_.start();
+  Session session;
+  open_session(session, broker_);
+  int records = 0;
+  const auto end =
+      read_batches(session.cluster(), {{"t", 0}, 3, 50, 52}, [&](const wire::BatchView& batch) -> Status {
+        records += batch.record_count();
+        return {};
+      });
+  ASSERT_TRUE(end) << end.error().message;
+  EXPECT_EQ(records, 2);
+}
 
 TEST_F(Replay, RecordsThatOnlyTheArchiveHas_AreCounted) {
   EXPECT_EQ(remarks("2026-12-20T10:00:00Z"),

@@ -57,6 +57,11 @@ Result<int32_t> leader_of(Cluster& cluster, const PartitionId& id, int32_t known
   return partition != nullptr && partition->leader >= 0 ? partition->leader : known;
 }
 
+// A leader that has just failed may be missing from the list of brokers.
+bool may_succeed_later(const Error& error) {
+  return error.code == Errc::kIo || error.code == Errc::kNotFound;
+}
+
 // Moves the range on by one response. kIo: there were no records, but a later attempt may get some.
 Status read_once(Cluster& cluster, BatchRange& range, const BatchVisitor& visit) {
   TRIBUTARY_ASSIGN(const auto answer, fetch_once(cluster, range, kBytesAtOnce, client::Views::kOwned));
@@ -87,7 +92,7 @@ Result<Offset> read_batches(Cluster& cluster, BatchRange range, const BatchVisit
   for (Deadline end = cluster.deadline(); range.from < range.until;) {
     if (const Status read = read_once(cluster, range, visit)) {
       end = cluster.deadline();
-    } else if (read.error().code == Errc::kIo && Cluster::pause(end)) {
+    } else if (may_succeed_later(read.error()) && Cluster::pause(end)) {
       TRIBUTARY_ASSIGN(range.leader, leader_of(cluster, range.partition, range.leader));
     } else {
       return fail(read.error().code,
