@@ -32,9 +32,13 @@ std::vector<std::string> covered_mirrors(const YamlNode& rule, const Cluster& so
     const YamlNode* into = field_of(flow, "into");
     const std::string form = replaced(into ? into->text : link::kTopicMark, "{link}", source.name);
     for (const Declaration& topic : source.topics) {
-      if (rule_covers(rule, topic.name) && any_expression_matches(field_of(flow, "topics"), topic.name) &&
-          !any_expression_matches(field_of(flow, "exclude"), topic.name))
-        names.push_back(replaced(form, link::kTopicMark, topic.name));
+      if (!any_expression_matches(field_of(flow, "topics"), topic.name) ||
+          any_expression_matches(field_of(flow, "exclude"), topic.name))
+        continue;
+      const std::string mirror = replaced(form, link::kTopicMark, topic.name);
+      if (rule_covers(rule, topic.name)) names.push_back(mirror);
+      for (const char* part : {"-key", "-value"})
+        if (rule_covers(rule, "@schema:" + topic.name + part)) names.push_back("@schema:" + mirror + part);
     }
   }
   return names;

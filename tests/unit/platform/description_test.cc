@@ -38,8 +38,9 @@ TEST(Description, StandIn_AdmitsTheUsersOfEachSourceToItsMirrors) {
   EXPECT_EQ(description.find("central")->secret("BIDDER_US_EAST_PASSWORD").copy_of,
             description.find("us-east")->secret("BIDDER_PASSWORD").path);
   const std::string files = files_of(text, "central");
-  EXPECT_THAT(files,
-              testing::ContainsRegex("User:bidder@us-east., topic: .us-east.orders., operations: .write"));
+  EXPECT_THAT(files, testing::ContainsRegex(
+                         "User:bidder@us-east., topic: .us-east.orders, .@schema:us-east.orders-key., "
+                         ".@schema:us-east.orders-value.., operations: .write"));
   EXPECT_THAT(files, testing::ContainsRegex("User:bidder@eu-west., operations: read, group: bill, pattern"));
   EXPECT_THAT(files, Not(HasSubstr("stand_in")));
 }
