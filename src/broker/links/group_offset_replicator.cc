@@ -90,6 +90,7 @@ void GroupOffsetReplicator::begin() {
   refreshes_ = std::chrono::steady_clock::now() >= refresh_due_;
   offsets_.begin_round(refreshes_);
   last_for_.clear();
+  checks_unlisted_ = false;
   for (const auto& [partition, is_done] : promoting_) last_for_.insert(partition);
   if (source_ && !offsets_.empty()) {
     for (const auto& [id, broker] : source_->brokers) brokers_.push_back({"", broker.host, broker.port});
@@ -113,13 +114,32 @@ void GroupOffsetReplicator::take(const wire::ListGroupsResponse* answer) {
   } else {
     for (const auto& group : answer->groups) {
       if (!patterns_.match(group.group_id)) continue;
+      listed_.emplace(group.group_id);
       (to_lower(group.group_type) == "share" ? share_groups_ : groups_).emplace_back(group.group_id);
     }
   }
   next_groups();
 }
 
+// ListGroups omits groups that the link may not describe. Only a request by name tells them from deleted
+// ones, and any broker checks the permission.
+void GroupOffsetReplicator::check_unlisted_groups() {
+  checks_unlisted_ = true;
+  std::ranges::set_difference(known_, listed_, std::back_inserter(groups_));
+}
+
+void GroupOffsetReplicator::note_denials(const link::Committed& committed) {
+  for (const auto& [group, error] : committed.refused) {
+    if (error != ErrorCode::kGroupAuthorizationFailed) continue;
+    listed_.emplace(group);
+    note(fmt::format("group {} at the source: {}", group, wire::error_name(error)));
+  }
+  next_groups();
+}
+
 void GroupOffsetReplicator::next_groups() {
+  if (groups_.empty() && share_groups_.empty() && brokers_.size() == 1 && !checks_unlisted_)
+    check_unlisted_groups();
   const bool is_share = groups_.empty();
   std::vector<std::string>& left = is_share ? share_groups_ : groups_;
   if (left.empty()) {
@@ -151,12 +171,14 @@ void GroupOffsetReplicator::take(const wire::DescribeShareGroupOffsetsResponse* 
 
 void GroupOffsetReplicator::give_up_broker() {
   note(connection().channel->fault());
+  listed_.insert(known_.begin(), known_.end());
   groups_.clear();
   share_groups_.clear();
   next_groups();
 }
 
 void GroupOffsetReplicator::translate(const link::Committed& committed) {
+  if (checks_unlisted_) return note_denials(committed);
   for (const auto& [group, error] : committed.refused)
     note(fmt::format("group {} at the source: {}", group, wire::error_name(error)));
   translate_offsets(
@@ -189,6 +211,7 @@ void GroupOffsetReplicator::note(std::string fault) {
 }
 
 void GroupOffsetReplicator::end() {
+  if (checks_unlisted_) known_ = std::exchange(listed_, {});
   if (fault_.empty()) {
     offsets_.forget_others();
     for (auto& [partition, is_done] : promoting_) is_done |= last_for_.contains(partition);

@@ -43,6 +43,8 @@ class GroupOffsetReplicator {
   void take(const wire::OffsetFetchResponse* answer);
   void take(const wire::DescribeShareGroupOffsetsResponse* answer);
   void give_up_broker();
+  void check_unlisted_groups();
+  void note_denials(const link::Committed& committed);
   void translate(const link::Committed& committed);
   void commit(std::vector<link::GroupOffset> offsets);
   void end();
@@ -62,6 +64,7 @@ class GroupOffsetReplicator {
   std::string waits_, waits_said_;  // the same for offsets that depend on another link
   // Source partitions that are being promoted, and whether their offsets were copied a last time.
   std::map<SourcePartition, bool> promoting_;
+  std::set<std::string> known_;  // the selected groups that the source has listed, and that may still exist
   std::chrono::steady_clock::time_point refresh_due_ = {};
   const net::Peers peers_;
   std::map<std::pair<std::string, int32_t>, Connection> connections_;  // by host and port
@@ -70,6 +73,8 @@ class GroupOffsetReplicator {
   // The current round.
   std::set<SourcePartition> last_for_;  // those of promoting_ for which it can be the last one
   bool refreshes_ = false;
+  std::set<std::string> listed_;                    // becomes known_
+  bool checks_unlisted_ = false;                    // the last step
   std::vector<Endpoint> brokers_;                   // the last one is being asked
   std::vector<std::string> groups_, share_groups_;  // of that broker, still to be asked for
   std::vector<std::string> asked_;                  // those being asked for

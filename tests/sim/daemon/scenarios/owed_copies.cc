@@ -414,6 +414,42 @@ void failback_names_groups_that_stay_behind(Site& site) {
   EVENTUALLY(says(platform.eu.attempt("link failback central --dry-run"), 0, {"consumer group billing"}));
 }
 
+void promotion_waits_for_a_group_that_is_hidden(Site& site) {
+  site[7].settings.insert(
+      {{"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
+       {"allow.everyone.if.no.acl.found", "true"}});
+  site.form();
+  site.start_alone(7);
+  const Operator region = site.via(7), centre = site.via({1, 2, 3});
+  region.tool("topic create orders -p 1");
+  region.produce("orders", Range{0, 10});
+  for (const char* group : {"billing", "gone"}) region.tool("group seek {} --to end -t orders", group);
+  centre.tool("link create eu --source {} --topic orders --group .*", site.address(7));
+  EVENTUALLY(has(centre.tool("group list"), "billing") && has(centre.tool("group list"), "gone"));
+  region.tool("group delete gone");
+  region.tool("acl add User:other -o read -g billing");
+  region.tool("acl add User:ANONYMOUS -o all --cluster");
+  region.tool("acl add User:ANONYMOUS -o describe --cluster --deny --force");
+  EVENTUALLY(has(centre.tool("link describe eu"), "group billing at the source: GROUP_AUTHORIZATION_FAILED"));
+  centre.tool("link promote eu");
+  os::sleep(20 * kSecond);
+  EXPECT(!has(centre.tool("link describe eu"), "promoted"));
+  centre.tool("link alter eu --source {} --topic orders --group gone", site.address(7));
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+}
+
+void promotion_names_a_group_with_members_here(Site& site) {
+  Owing platform(site);
+  platform.link()["groups"] = "billing";
+  platform.begin();
+  const auto warns = [&] {
+    return has(platform.centre.attempt("link promote eu --dry-run").errors, "offsets of billing");
+  };
+  EXPECT(!warns());
+  platform.centre.begin("consume bids -g billing");
+  EVENTUALLY(warns());
+}
+
 void files_of_a_late_hour_are_lost(Site& site) {
   Owing platform(site);
   platform.use_archive("eu.orders");
@@ -473,6 +509,8 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(source_is_deleted_while_its_mirror_is_missing),
                                        SCENARIO(files_of_a_gathered_topic_are_lost),
                                        SCENARIO(failback_names_groups_that_stay_behind),
+                                       SCENARIO(promotion_waits_for_a_group_that_is_hidden),
+                                       SCENARIO(promotion_names_a_group_with_members_here),
                                        SCENARIO(files_of_a_late_hour_are_lost),
                                        SCENARIO(mirror_archives_what_its_source_trims),
                                        SCENARIO(verify_waits_once_for_the_store)});
