@@ -55,7 +55,7 @@ struct HealthSummary {
   std::optional<int> spare_racks;
   std::string fault;  // empty if the cluster is healthy
   std::vector<std::string> warnings = {};
-  std::vector<std::string> differing_declarations = {};  // those of the warnings
+  std::vector<std::string> differing_passwords = {};  // some of the warnings
 };
 Result<HealthSummary> summarize_health(Session& session);
 

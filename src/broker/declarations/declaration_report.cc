@@ -38,11 +38,14 @@ void raise_first(HealthProblems& problems, const std::string& kind, Severity sev
 }  // namespace
 
 void DeclarationReport::update(size_t declarations, const declared::Plan& plan, const Refusals& refusals) {
-  std::vector<std::string> pending, blocked, differing;
+  std::vector<std::string> pending, blocked, differing, passwords;
   for (const declared::Difference& one : plan.differences) {
     const auto described = [&](std::string_view advice) {
       return fmt::format("{}: {} {}: {}", one.where, one.title(), one.text(), advice);
     };
+    if (one.step == Step::kPassword && passwords.empty())
+      passwords.push_back(
+          fmt::format("clients that have the declared password of user {} are rejected", one.name));
     if (one.step != Step::kCreate) {
       (one.step == Step::kWait ? blocked : differing).push_back(described(advice_for(one)));
     } else if (const auto refusal = refusals.find(one.title()); refusal != refusals.end()) {
@@ -64,6 +67,7 @@ void DeclarationReport::update(size_t declarations, const declared::Plan& plan, 
                                  pending.size(), pending.back())});
   raise_first(problems_, "declaration_blocked", is_new_ ? Severity::kUnhealthy : Severity::kWarning, blocked);
   raise_first(problems_, "declaration_differs", Severity::kWarning, differing);
+  raise_first(problems_, "password_differs", Severity::kWarning, passwords);
   if (pending.empty()) problems_.clear(kPending);
 }
 

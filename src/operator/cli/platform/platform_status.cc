@@ -29,8 +29,7 @@ std::vector<std::pair<std::string, std::string>> platform_faults(const std::vect
     for (const std::string& fault : state.faults) faults.emplace_back(state.described->title, fault);
     if (strict) {
       std::vector<std::string> texts = mild_differences(state);
-      // Only the brokers can compare passwords. What else they report is among the differences already.
-      if (texts.empty() && state.health) texts = state.health->differing_declarations;
+      if (state.health) std::ranges::copy(state.health->differing_passwords, std::back_inserter(texts));
       for (const std::string& text : texts) faults.emplace_back(state.described->title, text);
     }
     for (const LinkStatus& link : state.links) {

@@ -156,7 +156,7 @@ Result<HealthSummary> summarize_health(Session& session) {
   HealthSummary summary{health->metadata, health->racks.spare, awaited(health)};
   for (const Problem& problem : health->problems) {
     if (!problem.is_unhealthy()) summary.warnings.push_back(text_of(problem));
-    if (problem.kind == "declaration_differs") summary.differing_declarations.push_back(text_of(problem));
+    if (problem.kind == "password_differs") summary.differing_passwords.push_back(text_of(problem));
   }
   return summary;
 }

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <set>
+
 #include "common/wording.h"
 #include "topics/config_preview.h"
 #include "topics/declared_facts.h"
@@ -14,14 +16,34 @@
 namespace tributary::ops {
 namespace {
 
-// Returns the retention that the first flow which mirrors the topic gives it.
-std::optional<int64_t> retention_by_flow(const link::LinkDefinition& link, const std::string& topic) {
+// Returns the first flow that mirrors the topic, or null.
+const link::FlowDefinition* mirror_flow(const link::LinkDefinition& link, const std::string& topic) {
   for (const link::FlowDefinition& flow : link.flows) {
     if (flow.mode == link::FlowMode::kMirror &&
         NamePatterns::compile(flow.topics, flow.exclude)->match(topic))
-      return flow.retention_ms;
+      return &flow;
   }
-  return std::nullopt;
+  return nullptr;
+}
+
+// A link cannot commit offsets for a group that has members. That is harmless if they read these topics.
+void note_occupied_groups(Session& session, Session& side, const link::LinkDefinition& link,
+                          const std::vector<std::string>& topics) {
+  const auto selected = NamePatterns::compile(link.groups, link.exclude_groups);
+  std::vector<std::string> names;
+  for (const ListedGroup& group : list_groups(side, {}).value_or(std::vector<ListedGroup>{})) {
+    if (group.state == "Empty" || !selected->match(group.name)) continue;
+    const auto info = describe_group(side.cluster(), group.name);
+    std::set<std::string> unread(topics.begin(), topics.end());
+    for (const GroupMember& member : info ? info->members : std::vector<GroupMember>{})
+      for (const std::string& topic : member.topics) unread.erase(topic);
+    if (!unread.empty()) names.push_back(printable(group.name));
+  }
+  if (!names.empty())
+    session.report.warn_last(fmt::format(
+        "link {} cannot copy the offsets of {} while there are members in this cluster, so records that were "
+        "consumed at the source may be consumed again; stop those members before the promotion",
+        link.name, in_words(names)));
 }
 
 Result<std::vector<std::string>> groups_reading(Session& session, const std::vector<std::string>& topics,
@@ -55,7 +77,8 @@ Result<ShortenedMirrors> find_shortened_mirrors(Session& session, const link::Li
       ->for_each([&](const std::string& name, const link::MirrorTopic& one) {
         if (one.link != wanted.name || has_left_its_source(one.state) || metadata.find(name) == nullptr)
           return;
-        const int64_t retention_ms = retention_by_flow(wanted, one.topic).value_or(-1);
+        const link::FlowDefinition* flow = mirror_flow(wanted, one.topic);
+        const int64_t retention_ms = flow != nullptr ? flow->retention_ms.value_or(-1) : -1;
         if (retention_ms < 0) return;
         mirrors.push_back({ConfigResource::Type::kTopic, name});
         retentions.push_back(retention_ms);
@@ -70,9 +93,37 @@ Result<ShortenedMirrors> find_shortened_mirrors(Session& session, const link::Li
   return shortened;
 }
 
+Result<std::vector<std::string>> find_mirrors_leaving_archive(Session& session,
+                                                              const link::LinkDefinition& wanted) {
+  std::vector<std::string> topics;
+  TRIBUTARY_ASSIGN(const auto links, read_links(session));
+  const auto link = std::ranges::find(links, wanted.name, &LinkStatus::name);
+  if (link == links.end()) return topics;
+  const auto present = link::parse_link(link->name, json_text(link->definition));
+  if (!present || std::ranges::none_of(present->flows, &link::FlowDefinition::archive)) return topics;
+  TRIBUTARY_ASSIGN(const control::ConfigMap defaults, read_broker_defaults(session));
+  link::MirrorTopics::read(&defaults, {})
+      ->for_each([&](const std::string& name, const link::MirrorTopic& one) {
+        if (one.link != wanted.name || has_left_its_source(one.state) || one.has_own_retention) return;
+        const link::FlowDefinition *before = mirror_flow(*present, one.topic),
+                                   *after = mirror_flow(wanted, one.topic);
+        if (before != nullptr && after != nullptr && before->archive && !after->archive)
+          topics.push_back(name);
+      });
+  return topics;
+}
+
 void note_shortened_mirrors(Session& session, const link::LinkDefinition& wanted) {
   Session side;
   side.open(session.cluster().options());
+  if (const auto topics = find_mirrors_leaving_archive(side, wanted); !topics) {
+    session.report.warn_last("cannot determine whether the change deletes records from the link's mirrors: " +
+                             topics.error().message);
+  } else if (!topics->empty()) {
+    session.report.warn_last(fmt::format(
+        "without archive: true, the records that their source has only in its archive are deleted from {}",
+        in_words(*topics)));
+  }
   const auto shortened = find_shortened_mirrors(side, wanted);
   if (!shortened)
     return session.report.warn_last(
@@ -92,6 +143,7 @@ void note_uncopied_groups(Session& session, const LinkStatus& link, const std::v
   if (!definition) return;
   Session side;
   side.open(session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(10)).options());
+  if (!definition->groups.empty()) note_occupied_groups(session, side, *definition, topics);
   const auto groups =
       groups_reading(side, topics, *NamePatterns::compile(definition->groups, definition->exclude_groups));
   if (!groups) {

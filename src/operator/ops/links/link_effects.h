@@ -9,7 +9,10 @@ namespace tributary::ops {
 // Returns the link's mirrors whose retention the definition would shorten, by their new retention.ms.
 using ShortenedMirrors = std::map<int64_t, std::vector<std::string>>;
 Result<ShortenedMirrors> find_shortened_mirrors(Session& session, const link::LinkDefinition& wanted);
-// Counts the records that this would delete.
+// Returns the mirrors that would stop reading their source's archive, and so would follow its deletions.
+Result<std::vector<std::string>> find_mirrors_leaving_archive(Session& session,
+                                                              const link::LinkDefinition& wanted);
+// Warns of the records that both kinds of change would delete.
 void note_shortened_mirrors(Session& session, const link::LinkDefinition& wanted);
 
 // For topics that change sides: names the groups whose offsets the link does not copy.

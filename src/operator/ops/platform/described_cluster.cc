@@ -6,6 +6,7 @@
 #include "platform/described_links.h"
 #include "platform/described_schemas.h"
 #include "topics/declared_facts.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/ops/archives.h"
 
 namespace tributary::ops {
@@ -40,6 +41,29 @@ Status add_declarations(Session& session, const config::Declarations& declaratio
   for (const declared::Difference& one : make_plan(declarations, facts).differences)
     found.push_back({Weight::kDiffers, std::string(one.type()), one.name, one.field, one.actual,
                      one.declared.empty() ? "defined" : one.declared, remedy_of(session, one)});
+  return {};
+}
+
+// The brokers compare only a replication factor that is declared, and only that of the first partition.
+Status add_missing_replicas(Session& session, const platform::Expected& expected,
+                            std::vector<Deviation>& found) {
+  const auto usual =
+      parse_number<int32_t>(expected.settings.at("default.replication.factor").value.value_or(""));
+  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().whole_metadata());
+  for (const auto& [name, declared] : expected.declarations.topics) {
+    const TopicInfo* topic = metadata.find(name);
+    if (topic == nullptr ||
+        (declared.replicas && topic->replication_factor() != static_cast<size_t>(*declared.replicas)))
+      continue;
+    const int32_t wanted = declared.replicas.value_or(usual.value_or(1));
+    int64_t fewest = wanted;
+    for (const PartitionInfo& partition : topic->partitions)
+      fewest = std::min(fewest, std::ssize(partition.replicas));
+    if (fewest < wanted)
+      found.push_back({Weight::kRemark, "topic", name, "replication.factor", std::to_string(fewest),
+                       std::to_string(wanted),
+                       fmt::format("use 'tributary topic reassign {} --replicas {}'", name, wanted)});
+  }
   return {};
 }
 
@@ -81,6 +105,15 @@ Result<std::string_view> apply_link(Session& session, LinkComparison& link, bool
           "retention.ms={}' first",
           in_words(topics), fmt::join(topics, " "), retention_ms);
     note_shortened_mirrors(session, link.wanted);
+    return "LEFT";
+  }
+  TRIBUTARY_ASSIGN(const auto leaving, find_mirrors_leaving_archive(session, link.wanted));
+  if (!leaving.empty()) {
+    for (Deviation& one : link.deviations)
+      one.remedy = fmt::format(
+          "this would delete records of {} that the source has only in its archive. If you want that, remove "
+          "'archive' with 'tributary link alter {} --file FILE' first",
+          in_words(leaving), link.wanted.name);
     return "LEFT";
   }
   TRIBUTARY_ASSIGN(const LinkChanges changes, store_link(session, link.wanted.name, *link.to_store, dry_run));
@@ -126,6 +159,7 @@ Result<Comparison> compare_cluster(Session& session, const platform::Expected& e
     comparison.links.push_back(std::move(link.wanted));
   }
   TRIBUTARY_TRY(add_declarations(session, expected.declarations, comparison.deviations));
+  TRIBUTARY_TRY(add_missing_replicas(session, expected, comparison.deviations));
   std::ranges::move(compare_schemas(session, expected.schemas), std::back_inserter(comparison.deviations));
   return comparison;
 }

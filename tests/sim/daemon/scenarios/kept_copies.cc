@@ -115,6 +115,36 @@ void shorter_retention_is_announced(Site& site) {
   EXPECT(has(platform.run("apply").output, "1 of 1 differences applied"));
 }
 
+void flow_stops_reading_the_archive(Site& site) {
+  Platform platform(site, {"eu"});
+  platform.use_archive();
+  platform.link()["flows"][1]["archive"] = true;
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.produce("orders", Range{0, 100});
+  centre.expect_records("eu.orders", Range{0, 100});
+  eu.tool("topic trim-prefix orders -o 60 --no-confirm");
+  EXPECT(says(eu.attempt("restore orders --into again --dry-run"), 0, {"had been trimmed"}));
+  platform.link()["flows"][1].erase("archive");
+  EXPECT(says(platform.run("apply"), 1, {"this would delete records of eu.orders"}));
+  EXPECT(centre.partition("eu.orders").start == 0);
+  Json definition = centre.json("link describe eu").at("definition");
+  definition["flows"][1].erase("archive");
+  std::ofstream("link.json") << definition.dump();
+  EXPECT(says(centre.attempt("link alter eu --file link.json --dry-run"), 0, {"are deleted from eu.orders"}));
+  centre.tool("link alter eu --file link.json");
+  centre.expect_records("eu.orders", Range{60, 100});
+  EVENTUALLY(platform.run("apply"));
+}
+
+void one_partition_has_too_few_replicas(Site& site) {
+  Platform platform(site, {"eu"});
+  platform.begin();
+  EVENTUALLY(platform.run("status", "--strict"));
+  platform.at("eu").tool("topic reassign bids -p 1 --to 1,2 --wait");
+  EVENTUALLY(says(platform.run("status", "--strict"), 1, {"topic bids (replication.factor) is 2, not 3"}));
+}
+
 void source_becomes_compacted(Site& site) {
   Month platform(site);
   platform.begin();
@@ -252,7 +282,9 @@ const Subject kSubject("kept-copies",
                        {SCENARIO(region_frees_its_disks), SCENARIO(size_limit_of_the_region),
                         SCENARIO(mirror_without_own_retention_follows),
                         SCENARIO(retention_of_an_operator_stays), SCENARIO(shorter_retention_is_announced),
-                        SCENARIO(source_becomes_compacted), SCENARIO(deleted_mirror_waits_for_its_restore),
+                        SCENARIO(flow_stops_reading_the_archive),
+                        SCENARIO(one_partition_has_too_few_replicas), SCENARIO(source_becomes_compacted),
+                        SCENARIO(deleted_mirror_waits_for_its_restore),
                         SCENARIO(compacted_mirror_keeps_the_last_copy), SCENARIO(erasure_outlasts_a_restart),
                         SCENARIO(erasure_ends_inside_an_uncopied_batch), SCENARIO(tombstones_pass_a_filter),
                         SCENARIO(compacted_topic_is_left_out_of_the_archive)});
