@@ -67,6 +67,9 @@ class BrokerConnection {
   const Address& address() const { return address_; }
   const std::vector<Feature>& features() const { return channel_->greeting().features; }
 
+  // A request has failed or was interrupted, so its response may still arrive. Further requests fail.
+  bool is_broken() const { return is_broken_; }
+
  private:
   BrokerConnection(Descriptor socket, Address address, const ConnectionOptions& options);
 
@@ -99,6 +102,7 @@ class BrokerConnection {
   Address address_;
   std::unique_ptr<client::Channel> channel_;
   bool trace_;
+  bool is_broken_ = false;
   int32_t correlation_ = 0;
 };
 

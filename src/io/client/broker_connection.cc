@@ -116,11 +116,15 @@ Result<int16_t> BrokerConnection::negotiate(wire::ApiKey key, VersionRange ours)
 
 Result<ByteView> BrokerConnection::exchange(wire::ApiKey key, int16_t version, wire::Writer& body,
                                             Deadline deadline) {
+  if (is_broken_)
+    return fail(Errc::kIo,
+                fmt::format("{}: an earlier request on this connection has failed", address_.to_string()));
   if (trace_) trace_request(address(), fmt::format("{} v{}", wire::api_name(key), version));
   channel_->send(wire::frame_request(key, version, ++correlation_, kClientId,
                                      [&](wire::Writer& out) { out.write_raw(body.to_vector()); }));
   Status answered = advance(deadline);
   if (answered) return channel_->answer();
+  is_broken_ = true;
   Error error = std::move(answered.error());
   if (error.code == Errc::kCorruption) error.code = Errc::kIo;  // the connection is of no further use
   if (channel_->was_closed())

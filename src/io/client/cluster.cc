@@ -41,7 +41,10 @@ Cluster Cluster::until(Deadline end) const {
 }
 
 Result<BrokerConnection*> Cluster::connect(int32_t node) {
-  if (const auto found = connections_.find(node); found != connections_.end()) return &found->second;
+  if (const auto found = connections_.find(node); found != connections_.end()) {
+    if (!found->second.is_broken()) return &found->second;
+    connections_.erase(found);
+  }
   if (node == kAnyBroker) return connect_any();
   if (!brokers_.contains(node)) TRIBUTARY_TRY(metadata(std::vector<std::string>{}));
   const auto broker = brokers_.find(node);

@@ -62,5 +62,19 @@ TEST(Interrupt, RequestThatWaits_IsCancelled) {
   });
 }
 
+TEST(Interrupt, RequestAfterACancelledOne_GetsANewConnection) {
+  expect_in_a_process([] {
+    ops::test::FakeBroker broker;
+    broker.start();
+    Cluster cluster({{broker.address()}, std::chrono::hours(1), false});
+    if (!cluster.metadata(std::nullopt)) return false;
+    std::raise(SIGINT);
+    for (int i = 0; i < 2; ++i)
+      if (cluster.metadata(std::nullopt)) return false;
+    Interrupt::acknowledge();
+    return cluster.metadata(std::nullopt).has_value();
+  });
+}
+
 }  // namespace
 }  // namespace tributary::cli
