@@ -8,6 +8,10 @@
 
 namespace tributary::link {
 
+// A position with only this origin describes the records of a replay. They count as new records, like those
+// of a client, so a link may copy them to any cluster. A replay ends, so it cannot cause a loop.
+inline constexpr std::string_view kReplayOrigin = "@replay";
+
 class OriginPaths {
  public:
   struct Range {

@@ -511,7 +511,8 @@ void GatherSource::stage(const wire::BatchView& batch, bool all_usable) {
       continue;
     SourcePosition from = position_behind(batch);
     from.next = std::min(range.end, end_);
-    from.origins = std::move(range.clusters);
+    const bool is_replay = flow_->replay && !known_.keeps_producers;
+    from.origins = is_replay ? std::vector{std::string(kReplayOrigin)} : std::move(range.clusters);
     if (whole && part.size() == all) {
       home_.stage.add_whole(std::move(from), batch);
     } else {

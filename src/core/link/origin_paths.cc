@@ -12,7 +12,9 @@ void OriginPaths::note(const wire::BatchView& control) {
   for (const SourcePosition& source : (*position)->sources) {
     end += source.kept_count();
     if (source.kept.empty()) continue;
-    ranges_.push_back({end, source.origins});
+    ranges_.push_back({end, {}});
+    if (source.origins.size() == 1 && source.origins.front() == kReplayOrigin) continue;
+    ranges_.back().clusters = source.origins;
     ranges_.back().clusters.push_back(source.source.cluster_id);
   }
 }

@@ -9,11 +9,13 @@
 #include "common/wording.h"
 #include "records/bare_letters.h"
 #include "records/filter_count.h"
+#include "topics/declared_facts.h"
 #include "topics/share_configs.h"
 #include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/control/topic_names.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/ops/archive_watch.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/spans.h"
@@ -250,6 +252,19 @@ Status check_replay_filter(const std::string& text) {
   return tl::unexpected(exact.error());
 }
 
+// The brokers would keep such a replay waiting, and run it whenever the mirror is promoted.
+Status check_target_is_writable(Session& session, const std::string& into) {
+  const auto defaults = read_broker_defaults(session);
+  if (!defaults) return {};  // the replay fails for the same reason when it is stored
+  const auto mirrors = link::MirrorTopics::read(&*defaults, {});
+  const link::MirrorTopic* mirror = mirrors->find(into);
+  if (mirror == nullptr || has_left_its_source(mirror->state) || mirror->is_restoring()) return {};
+  return fail(
+      Errc::kInvalidArgument,
+      fmt::format("--into: {} is a read-only mirror of link {}; replay the records in its source cluster",
+                  into, mirror->link));
+}
+
 std::string name_for(const Session& session, const ReplayOptions& options) {
   constexpr size_t kMostOfTopic = 75;  // of the 100 characters that a link's name may have
   std::string topic = options.topic.substr(0, kMostOfTopic);
@@ -410,6 +425,7 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   TRIBUTARY_ASSIGN(plan.definition.times, times_of(session, options));
   TRIBUTARY_ASSIGN(plan.source, find_topics(session, {options.topic}, false));
   if (plan.source.topics.empty()) return std::nullopt;
+  TRIBUTARY_TRY(check_target_is_writable(session, options.into));
   const TopicInfo whole = plan.source.topics.front();
   plan.definition.topic_id = whole.id;
   keep_partitions(session, plan.source, options.partitions);

@@ -450,6 +450,25 @@ void promotion_names_a_group_with_members_here(Site& site) {
   EVENTUALLY(warns());
 }
 
+void records_are_replayed_during_a_move(Site& site) {
+  Owing platform(site);
+  platform.link()["flows"].push_back(
+      {{"name", "all"}, {"topics", "orders"}, {"mode", "gather"}, {"into", "all"}});
+  platform.begin();
+  const Operator &eu = platform.eu, &centre = platform.centre;
+  centre.tool("topic create held -p 1");
+  centre.produce("held", Range{0, 10});
+  EXPECT(says(centre.attempt("replay held --into eu.orders"), 2, {"read-only mirror"}));
+  centre.tool("link promote eu");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  centre.tool("replay held --into eu.orders --wait");
+  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(eu.attempt("link failback central"));
+  eu.expect_records("orders", Range{0, 10});
+  EVENTUALLY(eu.attempt("link promote central"));
+  centre.expect_records("all", Range{0, 10});
+}
+
 void files_of_a_late_hour_are_lost(Site& site) {
   Owing platform(site);
   platform.use_archive("eu.orders");
@@ -511,6 +530,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(failback_names_groups_that_stay_behind),
                                        SCENARIO(promotion_waits_for_a_group_that_is_hidden),
                                        SCENARIO(promotion_names_a_group_with_members_here),
+                                       SCENARIO(records_are_replayed_during_a_move),
                                        SCENARIO(files_of_a_late_hour_are_lost),
                                        SCENARIO(mirror_archives_what_its_source_trims),
                                        SCENARIO(verify_waits_once_for_the_store)});
