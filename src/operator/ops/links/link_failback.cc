@@ -152,6 +152,10 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   std::vector<std::string> topics(returns.size());
   std::ranges::transform(returns, topics.begin(), &LinkReturn::topic);
   note_uncopied_groups(session, link, topics);
+  session.report.warn_last(
+      "if these topics were trimmed in the other cluster, the failback deletes the same records here, and "
+      "does "
+      "not count them; compare the start offsets in both clusters with 'tributary topic describe'");
   if (options.dry_run) {
     for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
     return cuts;

@@ -5,7 +5,9 @@
 #include "common/typed_time.h"
 #include "common/wording.h"
 #include "topics/record_losses.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/ops/configs.h"
+#include "tributary/ops/links.h"
 #include "tributary/ops/spans.h"
 #include "tributary/ops/topic_verbs.h"
 #include "tributary/wire/messages/delete_records.h"
@@ -69,6 +71,17 @@ Status send_trims(Session& session, const std::vector<PlannedTrim>& trims,
   return {};
 }
 
+// A user who may not read the brokers' configs gets no warning here, but the failback also warns.
+void warn_if_mirror(Session& session, const std::string& topic) {
+  const auto record = read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, mirror_key(topic));
+  const auto mirror = link::parse_mirror_topic(record.value_or(""));
+  if (mirror && !mirror->link.starts_with('@'))
+    session.report.warn(
+        fmt::format("{} was copied by link {}; after a failback, these records are also deleted from the "
+                    "original topic {}",
+                    topic, mirror->link, mirror->topic));
+}
+
 }  // namespace
 
 Json to_json(const TrimmedPartition& partition) {
@@ -102,6 +115,7 @@ Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOpt
                                : "the topic is only compacted; add delete to its cleanup.policy first");
     return true;
   });
+  for (const TopicInfo& topic : topics.topics) warn_if_mirror(session, topic.name);
   return plan(session, topics, bound);
 }
 

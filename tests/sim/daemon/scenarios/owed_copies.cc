@@ -459,11 +459,12 @@ void records_are_replayed_during_a_move(Site& site) {
   centre.tool("topic create held -p 1");
   centre.produce("held", Range{0, 10});
   EXPECT(says(centre.attempt("replay held --into eu.orders"), 2, {"read-only mirror"}));
+  EXPECT(says(centre.attempt("topic trim-prefix eu.orders -o end --dry-run"), 0, {"original topic orders"}));
   centre.tool("link promote eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   centre.tool("replay held --into eu.orders --wait");
   eu.tool("link create central --source {} --topic eu.orders", site.address(4));
-  EVENTUALLY(eu.attempt("link failback central"));
+  EVENTUALLY(says(eu.attempt("link failback central"), 0, {"trimmed in the other cluster"}));
   eu.expect_records("orders", Range{0, 10});
   EVENTUALLY(eu.attempt("link promote central"));
   centre.expect_records("all", Range{0, 10});
