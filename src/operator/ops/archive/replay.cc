@@ -9,7 +9,6 @@
 #include "common/wording.h"
 #include "records/bare_letters.h"
 #include "records/filter_count.h"
-#include "topics/declared_facts.h"
 #include "topics/share_configs.h"
 #include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
@@ -254,11 +253,10 @@ Status check_replay_filter(const std::string& text) {
 
 // The brokers would keep such a replay waiting, and run it whenever the mirror is promoted.
 Status check_target_is_writable(Session& session, const std::string& into) {
-  const auto defaults = read_broker_defaults(session);
-  if (!defaults) return {};  // the replay fails for the same reason when it is stored
-  const auto mirrors = link::MirrorTopics::read(&*defaults, {});
-  const link::MirrorTopic* mirror = mirrors->find(into);
-  if (mirror == nullptr || has_left_its_source(mirror->state) || mirror->is_restoring()) return {};
+  // A user who may not read this record can still preview a replay, but cannot start one.
+  const auto record = read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, mirror_key(into));
+  const auto mirror = link::parse_mirror_topic(record.value_or(""));
+  if (!mirror || has_left_its_source(mirror->state) || mirror->is_restoring()) return {};
   return fail(
       Errc::kInvalidArgument,
       fmt::format("--into: {} is a read-only mirror of link {}; replay the records in its source cluster",

@@ -333,7 +333,7 @@ Result<std::vector<RestoredTopic>> restore_chosen(Session& session, RestoreOptio
   size_t refused = 0;
   TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics, is_held, refused));
   if (!options.is_recovery && !planned.empty())
-    session.report.note("a restore also brings back archived records that had been trimmed or had expired");
+    session.report.note("a restore can also bring back records that had been trimmed or had expired");
   const bool has_orders = std::ranges::any_of(planned, &RestoreOrder::sets_aside);
   if (has_orders) TRIBUTARY_TRY(check_brokers_take_orders(session));
   options.wait |= is_held || has_orders;
