@@ -22,6 +22,7 @@ class ForkSearch {
   bool is_done() const { return low_ >= high_; }
   // The lowest offset that was found to differ, or `until`.
   Offset fork() const { return fork_; }
+  bool has_compared() const { return has_compared_; }  // any records that both logs have
 
   // Where to fetch next. A fork is usually near the end, so the search starts there.
   Offset position() const { return std::max(high_ - step_, low_ + (high_ - low_) / 2); }
@@ -44,6 +45,7 @@ class ForkSearch {
   // Between `high_` and `fork_` the source has no records.
   Offset low_, high_, fork_;
   Offset step_ = 1;
+  bool has_compared_ = false;
   size_t inflated_limit_;
   std::vector<uint8_t> theirs_;  // the batch that waits for its comparison
   Offset first_record_ = -1;     // of that batch

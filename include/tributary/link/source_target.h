@@ -33,6 +33,8 @@ class SourceTarget : public replica::FetchTarget {
 
   // Gets the names of both states at each change, for the log.
   std::function<void(std::string_view from, std::string_view to)> on_transition = [](auto, auto) {};
+  // The copy continues at next(), although the source has nothing left that would reveal a rollback.
+  std::function<void()> on_unchecked = [] {};
 };
 
 }  // namespace tributary::link

@@ -20,6 +20,12 @@ void log_transitions(link::SourceTarget& target, const std::string& link, const 
     spdlog::info("link {}: copy of {}-{} into {}-{}: {} -> {} at offset {}", link, topic, index,
                  partition.name().topic, partition.name().partition, from, to, target.next());
   };
+  target.on_unchecked = [&target, link, topic = feed.topic, index = feed.partition] {
+    spdlog::info(
+        "link {}: copy of {}-{} continues at offset {} without a check for a rollback, because retention or "
+        "compaction has removed the records to compare from the source",
+        link, topic, index, target.next());
+  };
 }
 
 // Only then does a rejoining mirror have transactions that its new source will never end.

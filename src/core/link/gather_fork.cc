@@ -55,7 +55,11 @@ FetchAction GatherSource::seek_witness(Offset start, Offset end) {
   const Offset offset = witnesses_[hearing_->left - 1].offset;
   // That evidence must outlast a later, higher end: the log may have grown again with other records.
   hearing_->was_missing |= truncation_.is_suspected();
-  if (offset < start) return hearing_->was_missing ? drop_witness(kNoLeaderEpoch) : trust_witness();
+  if (offset < start && hearing_->was_missing) return drop_witness(kNoLeaderEpoch);
+  if (offset < start) {
+    on_unchecked();
+    return trust_witness();
+  }
   const bool is_after_fork = hearing_->left < witnesses_.size() && end <= offset;
   if (is_after_fork || truncation_.is_cut(end <= offset)) return drop_witness(kNoLeaderEpoch);
   return {FetchAction::Kind::kBackOff, -1,

@@ -105,6 +105,7 @@ FetchAction MirrorPartition::go_on_without_comparing() {
                                "batch is left to compare: it was probably truncated or recreated",
                                *shorter_end_, next()),
                    *shorter_end_);
+  if (state_ == MirrorState::kChecking) on_unchecked();
   enter(MirrorState::kMirroring);
   return {};
 }
@@ -141,6 +142,7 @@ void MirrorPartition::conclude_check() {
   if (search_->fork() < copied_end()) {
     found_other_records(search_->fork());
   } else {
+    if (!search_->has_compared()) on_unchecked();
     search_.reset();
     enter(MirrorState::kMirroring);
   }

@@ -333,6 +333,20 @@ TEST_F(MirrorTest, SourceCompactedMeanwhile_IsStillTheSame) {
   EXPECT_EQ(end(), 8);
 }
 
+TEST_F(MirrorTest, SourceCompactedAllThatWasCopied_ReportsThatNothingWasCompared) {
+  Source source, compacted;
+  for (int i = 0; i < 2; ++i) source.append();
+  catch_up(source);
+  const auto behind_ours = make_batch({}, 2, LeaderEpoch{5});
+  ASSERT_TRUE(compacted.log().append_as_follower(behind_ours));
+  ASSERT_TRUE(compacted.log().write_staged());
+  restart();
+  int unchecked = 0;
+  mirror_->on_unchecked = [&] { ++unchecked; };
+  EXPECT_EQ(catch_up(compacted).kind, Kind::kFetch);
+  EXPECT_EQ(unchecked, 1);
+}
+
 TEST_F(MirrorTest, LastBatchIsGoneAfterALongAbsence_BeginsAnew) {
   Source source, other;
   for (int i = 0; i < 2; ++i) source.append();
@@ -418,10 +432,17 @@ TEST_F(MirrorTest, SourceHasDeletedAllThatWasCopied_NewLeaderHereGoesOn) {
   Source source;
   for (int i = 0; i < 5; ++i) source.append();
   catch_up(source);
+  int unchecked = 0;
+  restart();
+  mirror_->on_unchecked = [&] { ++unchecked; };
+  catch_up(source);
+  EXPECT_EQ(unchecked, 0);
   ASSERT_TRUE(source.log().advance_start_offset(5, 5));
   restart();
+  mirror_->on_unchecked = [&] { ++unchecked; };
   EXPECT_EQ(catch_up(source).kind, Kind::kFetch);
   EXPECT_EQ(mirror_->state(), MirrorState::kMirroring);
+  EXPECT_EQ(unchecked, 1);
   source.append();
   catch_up(source);
   expect_copy(source, 5);
