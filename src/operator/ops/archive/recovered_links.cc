@@ -8,6 +8,7 @@
 #include "topics/declared_facts.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/link/plan.h"
+#include "tributary/ops/link_schemas.h"
 #include "tributary/ops/links.h"
 #include "tributary/ops/wait_notes.h"
 
@@ -33,6 +34,13 @@ std::vector<AwaitedLink> links_around(Session& session, const RecoverOptions& op
   return links;
 }
 
+std::vector<link::ChosenTopic> choose_from(const Metadata& source, const link::LinkDefinition& definition) {
+  link::SourceCatalog catalog;
+  for (const TopicInfo& topic : source.topics)
+    if (!topic.internal) catalog.topics[topic.name];
+  return link::choose_topics(definition, catalog);
+}
+
 // Returns for each topic that the link selects whether the source has it from the link's target.
 Result<std::map<std::string, bool>> find_copies_of_target(const AwaitedLink& awaited,
                                                           const LinkStatus& status) {
@@ -41,11 +49,8 @@ Result<std::map<std::string, bool>> find_copies_of_target(const AwaitedLink& awa
   TRIBUTARY_ASSIGN(const Metadata there, awaited.source->cluster().metadata(std::nullopt));
   TRIBUTARY_ASSIGN(const auto defaults, read_broker_defaults(*awaited.source));
   const auto records = link::MirrorTopics::read(&defaults, {});
-  link::SourceCatalog catalog;
-  for (const TopicInfo& topic : there.topics)
-    if (!topic.internal) catalog.topics[topic.name];
   std::map<std::string, bool> topics;
-  for (const link::ChosenTopic& chosen : link::choose_topics(definition, catalog)) {
+  for (const link::ChosenTopic& chosen : choose_from(there, definition)) {
     const link::MirrorTopic* record = records->find(chosen.topic);
     topics[chosen.topic] =
         record != nullptr && record->state != link::MirrorTopicState::kPromoted && !record->is_restoring() &&
@@ -104,6 +109,32 @@ std::string why_about_to_stop(const AwaitedLink& awaited, const LinkStatus& link
   return {};
 }
 
+// A link is running, and reports some partitions, before all brokers have begun their copies.
+Result<std::string> why_not_started(const AwaitedLink& awaited, const LinkStatus& link) {
+  TRIBUTARY_ASSIGN(const auto definition, link::parse_link(link.name, json_text(link.definition)));
+  TRIBUTARY_ASSIGN(auto is_copy, find_copies_of_target(awaited, link));
+  TRIBUTARY_ASSIGN(const Metadata there, awaited.source->cluster().metadata(std::nullopt));
+  std::set<std::tuple<std::string, std::string, int64_t>> started;
+  std::set<std::string> promoted;
+  for (const LinkPartition& one : link.partitions) {
+    started.emplace(one.topic, one.source_topic, one.source_partition);
+    if (one.state == "promoted") promoted.insert(one.topic);
+  }
+  for (const link::ChosenTopic& chosen : choose_from(there, definition)) {
+    const link::FlowDefinition& flow = definition.flows[chosen.flow];
+    if (is_copy[chosen.topic] || promoted.contains(chosen.into) ||
+        spares_schemas(link, flow, chosen.topic, chosen.into))
+      continue;
+    for (const PartitionInfo& partition : there.find(chosen.topic)->partitions) {
+      const bool is_selected =
+          flow.partitions.empty() || std::ranges::count(flow.partitions, partition.index) > 0;
+      if (is_selected && !started.contains({chosen.into, chosen.topic, partition.index}))
+        return fmt::format("it has not started to copy {}-{}", chosen.topic, partition.index);
+    }
+  }
+  return "";
+}
+
 // Returns why the link does not run yet; empty if it does. Only a source that has answered tells a lag.
 std::string why_not_running(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
   if (!link) return link.error().message;
@@ -122,7 +153,9 @@ std::string why_not_running(const AwaitedLink& awaited, const Result<LinkStatus>
       return fmt::format("{}-{}: {}", one.topic, one.partition,
                          one.reason.empty() ? "its source has not responded" : one.reason);
   }
-  return why_about_to_stop(awaited, *link);
+  const auto why = why_not_started(awaited, *link);
+  if (!why) return why.error().message;
+  return why->empty() ? why_about_to_stop(awaited, *link) : *why;
 }
 
 std::string way_out(const AwaitedLink& awaited, const Result<LinkStatus>& link) {
