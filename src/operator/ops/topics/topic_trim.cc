@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <set>
 
 #include "common/typed_time.h"
 #include "common/wording.h"
@@ -51,27 +52,59 @@ wire::DeleteRecordsRequest request_for(const std::vector<PlannedTrim>& trims, in
   return request;
 }
 
-Status send_trims(Session& session, const std::vector<PlannedTrim>& trims,
-                  std::vector<TrimmedPartition>& trimmed) {
-  std::map<int32_t, std::vector<PlannedTrim>> by_leader;
-  for (const PlannedTrim& trim : trims) by_leader[trim.leader].push_back(trim);
-  for (const auto& [leader, its_trims] : by_leader) {
-    const auto request = request_for(its_trims, session.cluster().timeout_ms());
-    TRIBUTARY_ASSIGN(const auto answer, session.cluster().ask<wire::DeleteRecordsResponse>(leader, request));
-    for (const auto& topic : answer->topics) {
-      for (const auto& p : topic.partitions) {
-        const auto notes = wire::find_archive_notes(p.unknown_tags).value_or(wire::ArchiveNotes{});
-        if (p.error_code != wire::ErrorCode::kNone)
-          session.report.failure(fmt::format("{} partition {}", topic.name, p.partition_index), p.error_code,
-                                 notes.fault);
-        trimmed.push_back({{std::string(topic.name), p.partition_index}, p.low_watermark, p.error_code});
+// Returns the trims that must be sent again because their leader has changed, if `may_retry` allows that.
+Result<std::vector<PlannedTrim>> ask_leader(Session& session, const std::vector<PlannedTrim>& trims,
+                                            bool may_retry, std::vector<TrimmedPartition>& trimmed) {
+  const auto request = request_for(trims, session.cluster().timeout_ms());
+  TRIBUTARY_ASSIGN(const auto answer,
+                   session.cluster().ask<wire::DeleteRecordsResponse>(trims.front().leader, request));
+  std::set<PartitionId> moved;
+  for (const auto& topic : answer->topics) {
+    for (const auto& p : topic.partitions) {
+      if (may_retry && p.error_code == wire::ErrorCode::kNotLeaderOrFollower) {
+        moved.emplace(topic.name, p.partition_index);
+        continue;
       }
+      const auto notes = wire::find_archive_notes(p.unknown_tags).value_or(wire::ArchiveNotes{});
+      if (p.error_code != wire::ErrorCode::kNone)
+        session.report.failure(fmt::format("{} partition {}", topic.name, p.partition_index), p.error_code,
+                               notes.fault);
+      trimmed.push_back({{std::string(topic.name), p.partition_index}, p.low_watermark, p.error_code});
     }
+  }
+  std::vector<PlannedTrim> again = trims;
+  std::erase_if(again, [&](const PlannedTrim& trim) { return !moved.contains(trim.id); });
+  return again;
+}
+
+Status update_leaders(Session& session, std::vector<PlannedTrim>& trims) {
+  std::set<std::string> names;
+  for (const PlannedTrim& trim : trims) names.insert(trim.id.first);
+  TRIBUTARY_ASSIGN(const Metadata now, session.cluster().metadata(std::vector(names.begin(), names.end())));
+  for (PlannedTrim& trim : trims) {
+    const TopicInfo* topic = now.find(trim.id.first);
+    const PartitionInfo* partition = topic != nullptr ? topic->find(trim.id.second) : nullptr;
+    if (partition != nullptr && partition->leader >= 0) trim.leader = partition->leader;
   }
   return {};
 }
 
-// A user who may not read the brokers' configs gets no warning here, but the failback also warns.
+Status send_trims(Session& session, std::vector<PlannedTrim> trims, std::vector<TrimmedPartition>& trimmed) {
+  constexpr int kRounds = 5;
+  for (int round = 1;; ++round) {
+    std::map<int32_t, std::vector<PlannedTrim>> by_leader;
+    for (const PlannedTrim& trim : std::exchange(trims, {})) by_leader[trim.leader].push_back(trim);
+    for (const auto& [leader, its_trims] : by_leader) {
+      TRIBUTARY_ASSIGN(const auto again, ask_leader(session, its_trims, round < kRounds, trimmed));
+      trims.insert(trims.end(), again.begin(), again.end());
+    }
+    if (trims.empty()) return {};
+    Cluster::pause(session.cluster().deadline());
+    TRIBUTARY_TRY(update_leaders(session, trims));
+  }
+}
+
+// A user who may not read the brokers' configs gets no warning here, but the failback also checks.
 void warn_if_mirror(Session& session, const std::string& topic) {
   const auto record = read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, mirror_key(topic));
   const auto mirror = link::parse_mirror_topic(record.value_or(""));
