@@ -218,9 +218,13 @@ Result<std::string> find_bare_letters(Session& session, const ReplayOptions& opt
 // A group that reads several topics has one dead-letter topic for all. Topic names need no escaping.
 void warn_of_other_origins(Session& session, const ReplayOptions& options, const ReplayPlan& plan) {
   const std::string origin = fmt::format(R"(header("{}"))", kShareLetterHeader);
-  const auto others = find_matches(
-      session, plan,
-      narrowed(options.filter, fmt::format(R"({0} exists and {0} != "{1}")", origin, plan.into)));
+  std::string condition = fmt::format(R"({0} exists and {0} != "{1}")", origin, plan.into);
+  // Records that a link has copied name the topic as it is called in the source.
+  const auto record =
+      read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, mirror_key(plan.into));
+  if (const auto mirror = link::parse_mirror_topic(record.value_or("")))
+    condition += fmt::format(R"( and {} != "{}")", origin, mirror->topic);
+  const auto others = find_matches(session, plan, narrowed(options.filter, condition));
   if (!others || others->count == 0) return;
   session.report.warn(
       fmt::format("the replay includes {} that did not come from {}, such as {}; check --into, or select one "

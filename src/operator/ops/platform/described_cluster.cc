@@ -67,14 +67,16 @@ Status add_missing_replicas(Session& session, const platform::Expected& expected
   return {};
 }
 
-Status note_restorable_topics(Session& session, const config::Declarations& declarations) {
+Status note_restorable_topics(Session& session, const config::Declarations& declarations, bool dry_run) {
   TRIBUTARY_ASSIGN(const declared::Facts facts, read_declared_facts(session, declarations));
   for (const declared::Difference& one : make_plan(declarations, facts).differences) {
-    if (one.reason.empty() && remedy_of(session, one) != kRunApply)
-      session.report.note(
-          fmt::format("the archive has records of the deleted topic {0}. Run 'tributary restore {0}' before "
-                      "it is created again; afterward they can be restored only with --into",
-                      one.name));
+    if (!one.reason.empty() || remedy_of(session, one) == kRunApply) continue;
+    session.report.note(fmt::format(
+        "the archive has records of the deleted topic {}. {}", one.name,
+        dry_run ? fmt::format("Run 'tributary restore {}' before it is created again; afterward they can be "
+                              "restored only with --into",
+                              one.name)
+                : "The new topic is empty; 'tributary restore' with --into restores them to another topic"));
   }
   return {};
 }
@@ -168,7 +170,7 @@ Result<Comparison> compare_cluster(Session& session, const platform::Expected& e
 Result<std::vector<AppliedDifference>> apply_description(Session& session, const platform::Expected& expected,
                                                          bool dry_run) {
   TRIBUTARY_ASSIGN(const auto brokers, read_broker_facts(session, expected));
-  TRIBUTARY_TRY(note_restorable_topics(session, expected.declarations));
+  TRIBUTARY_TRY(note_restorable_topics(session, expected.declarations, dry_run));
   TRIBUTARY_ASSIGN(auto applied,
                    apply_declarations(session, expected.declarations, {.dry_run = dry_run, .hints = false}));
   std::ranges::move(apply_schemas(session, expected.schemas, dry_run), std::back_inserter(applied));
