@@ -42,6 +42,9 @@ struct SourceTopic {
   GatherLayout layout = {};  // if it is gathered there
   // The log start of each partition, like `ends`. It is never from an earlier response than the rest.
   std::optional<std::vector<Offset>> starts = {};
+  // Comes with `starts`: the offset below which DeleteRecords has removed the records of each partition. If
+  // the source does not report that, it is the log start.
+  std::vector<Offset> trimmed = {};
   bool operator==(const SourceTopic&) const = default;
 };
 

@@ -85,6 +85,9 @@ struct Plan {
   // by writing this record (MirrorTopicState::kReturning). If it has a reason, the operator must name the
   // topic. An error says why it is impossible.
   std::map<std::string, Result<MirrorTopic>> returns;
+  // For these topics, the offset of each partition below which the mirror would delete the records, because
+  // they were trimmed in the source. A topic is missing while that is not known.
+  std::map<std::string, std::vector<Offset>> trims;
 
   // The changes for the coordinator.
   struct NewTopic {

@@ -38,11 +38,15 @@ struct LinkTopic {  // a topic that is not copied, or a note on one
 struct LinkReturn {  // a topic that can become a mirror of its promoted copy, or the reason why not
   std::string topic, reason;
   RawJson record = {};  // has to be written to make it a mirror
+  // By partition, the offset below which the mirror would delete the records, because they were trimmed in
+  // the source. Zeros at the end are left out. Only the link's coordinator knows this.
+  std::optional<std::vector<int64_t>> trimmed = {};
 
   void fields(auto& f) {
     f("reason", reason);
     if (f.has(!record.text.empty())) f("record", record);
     f("topic", topic);
+    if (f.has(trimmed.has_value())) f("trimmed", trimmed);
   }
 };
 

@@ -65,8 +65,8 @@ inline constexpr uint32_t kAllRecordsLocalTag = 10'091;
 inline constexpr uint32_t kRefusalTag = 10'100;
 // For a compacted partition in a response to the Fetch of a follower or a link: replica::TombstoneNote.
 inline constexpr uint32_t kTombstonesTag = 10'110;
-// For a partition in a response to the Fetch of a follower or a link, an int64: DeleteRecords, and not
-// retention, has removed the records below this offset.
+// An int64: DeleteRecords, and not retention, has removed the records below this offset. It is in responses
+// to the Fetch of a follower or a link, and next to the log start in ListOffsets if archive notes are wanted.
 inline constexpr uint32_t kDeletedTag = 10'112;
 // For a partition in AlterPartition, without a value: the leader has emptied its log, and needs a new epoch.
 inline constexpr uint32_t kNewEpochTag = 10'111;

@@ -25,9 +25,17 @@ class ArchiveNoteWriter {
     if (!is_wanted_) return;
     const Lock lock(mutex_);
     answer_tags.add(wire::kArchiveNotesTag, encoded_.emplace_back(wire::encode_archive_notes(notes)));
+    answer_tags.sort();
   }
   void add(wire::UnknownTags& answer_tags, const Error& error) {
     add(answer_tags, {.fault = error.message, .is_damaged = error.code == Errc::kCorruption});
+  }
+  void add_deleted(wire::UnknownTags& answer_tags, Offset until) {
+    if (!is_wanted_) return;
+    const Lock lock(mutex_);
+    std::vector<uint8_t>& bytes = encoded_.emplace_back(sizeof until);
+    store_be(bytes.data(), until);
+    answer_tags.add(wire::kDeletedTag, bytes);
   }
 
   // Returns a function that passes the store's answer on to `done`. If that is late, `done` gets an error

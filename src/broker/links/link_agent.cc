@@ -81,6 +81,7 @@ LinkReport LinkAgent::report() const {
   for (const auto* notes : {&deleted_sources_, &remarks_}) report.notes.insert(notes->begin(), notes->end());
   for (const auto& [group, note] : group_configs_.notes()) report.notes.emplace("group " + group, note);
   report.returns = returns_;
+  report.trims = trims_;
   report.groups = groups_.report();
   if (speaks_) {
     report.refused.merge(coordinator_.refused());
@@ -177,6 +178,7 @@ void LinkAgent::say_news(const link::Plan& plan) {
   deleted_sources_ = plan.deleted_sources;
   warnings_ = plan.warnings;
   returns_ = plan.returns;
+  trims_ = plan.trims;
 }
 
 void LinkAgent::share_out(link::Plan& plan) {

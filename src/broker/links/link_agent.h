@@ -63,6 +63,7 @@ class LinkAgent {
   std::map<std::string, std::string> deleted_sources_;
   std::vector<std::string> warnings_;
   std::map<std::string, Result<link::MirrorTopic>> returns_;
+  std::map<std::string, std::vector<Offset>> trims_;
   std::string fault_;              // why it copies nothing at all
   bool is_held_ = false;           // that is because of a hold
   bool speaks_ = false;            // this broker coordinates the link

@@ -131,10 +131,18 @@ reports::LinkPartition to_told(const CopyReport& copy) {
           .unparsable_example = copy.unparsable_example};
 }
 
-reports::LinkReturn to_told(const std::string& topic, Result<link::MirrorTopic> offered) {
+reports::LinkReturn to_told(const LinkReport& link, const std::string& topic,
+                            Result<link::MirrorTopic> offered) {
+  constexpr size_t kMostTrims = 750;  // they must fit into one part together with the record
   if (!offered) return {topic, offered.error().message};
   std::string reason = std::exchange(offered->reason, {});
-  return {topic, std::move(reason), {link::to_json(*offered)}};
+  reports::LinkReturn told{topic, std::move(reason), {link::to_json(*offered)}};
+  if (const auto trims = link.trims.find(topic); trims != link.trims.end()) {
+    told.trimmed = trims->second;
+    while (!told.trimmed->empty() && told.trimmed->back() <= 0) told.trimmed->pop_back();
+    if (told.trimmed->size() > kMostTrims) told.trimmed.reset();
+  }
+  return told;
 }
 
 // The parts of the report on one link.
@@ -183,7 +191,7 @@ std::vector<std::string> to_json(const LinksReport& report, NodeId broker) {
     for (const auto& [topic, why] : link.refused) parts.add(&reports::Link::topics, {topic, why});
     for (const auto& [topic, text] : link.notes) parts.add(&reports::Link::notes, {topic, text});
     for (const auto& [topic, offered] : link.returns)
-      parts.add(&reports::Link::returns, to_told(topic, offered));
+      parts.add(&reports::Link::returns, to_told(link, topic, offered));
     for (const CopyReport& copy : report.copies) {
       if (copy.link == link.name) parts.add(&reports::Link::flows, to_told(copy));
     }

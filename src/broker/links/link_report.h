@@ -83,6 +83,7 @@ struct LinkReport {
   std::multimap<std::string, std::string> notes;             // on topics here; they do not degrade it
   std::map<std::string, std::string> refused;                // topics here that are not copied, and why
   std::map<std::string, Result<link::MirrorTopic>> returns;  // as in link::Plan
+  std::map<std::string, std::vector<Offset>> trims;          // as in link::Plan
   GroupSyncReport groups;
   link::Waiver waiver;
   bool has_source = false;  // as in reports::Link

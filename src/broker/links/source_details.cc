@@ -8,6 +8,8 @@
 #include "tributary/config/setting.h"
 #include "tributary/link/hold.h"
 #include "tributary/link/plan.h"
+#include "tributary/wire/archive_notes.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 
@@ -53,6 +55,11 @@ void take_note(std::string_view name, std::string_view value, link::SourceCatalo
 
 std::optional<std::vector<Offset>>& offsets_at(int64_t timestamp, link::SourceTopic& topic) {
   return timestamp == kLatest ? topic.ends : topic.starts;
+}
+
+Offset trimmed_in(const wire::ListOffsetsResponse::ListOffsetsPartitionResponse& start) {
+  const auto bytes = wire::find_own_tag(start.unknown_tags, wire::kDeletedTag);
+  return bytes && bytes->size() >= sizeof(Offset) ? load_be<Offset>(bytes->data()) : start.offset;
 }
 
 // Removes some topics from the end of the list, and returns them.
@@ -203,10 +210,12 @@ void SourceDetails::sort_by_leader(const std::set<std::string>& topics, int64_t 
   for (const std::string& name : topics) {
     const auto topic = source_->topics.find(name);
     offsets_at(timestamp, topic->second).emplace(topic->second.partitions.size(), -1);
+    if (timestamp == kEarliest) topic->second.trimmed.assign(topic->second.partitions.size(), -1);
     for (size_t i = 0; i < topic->second.partitions.size(); ++i) {
       const NodeId leader = topic->second.partitions[i].leader;
       if (!source_->brokers.contains(leader)) continue;
       wire::ListOffsetsRequest& request = offsets_[{timestamp, leader}];
+      if (request.topics.empty() && timestamp == kEarliest) wire::ask_for_archive_notes(request.unknown_tags);
       request.replica_id = -1;
       request.timeout_ms = kDetailsTimeoutMs;
       if (request.topics.empty() || request.topics.back().name != name)
@@ -234,8 +243,9 @@ void SourceDetails::take_offsets(const wire::ListOffsetsResponse* answer) {
     auto& offsets = offsets_at(timestamp, topic->second);
     for (const auto& part : answer->topics[i].partitions) {
       const auto index = static_cast<size_t>(part.partition_index);
-      if (part.error_code == ErrorCode::kNone && offsets && index < offsets->size())
-        (*offsets)[index] = part.offset;
+      if (part.error_code != ErrorCode::kNone || !offsets || index >= offsets->size()) continue;
+      (*offsets)[index] = part.offset;
+      if (timestamp == kEarliest) topic->second.trimmed[index] = trimmed_in(part);
     }
   }
   offsets_.erase(offsets_.begin());

@@ -219,6 +219,12 @@ void Planner::offer_return(const PlannedTopic& planned, const control::TopicImag
       record.reason =
           "this link has promoted it; specify it with --topic to discard the records that exist only here";
   }
+  plan_.without_starts.insert(planned.topic);
+  if (there.starts && std::ranges::count(there.trimmed, -1) == 0) {
+    std::vector<Offset>& trims = plan_.trims[topic.name];
+    for (const Offset until : there.trimmed)
+      trims.push_back(record.shifts_of(static_cast<int32_t>(trims.size())).behind(until));
+  }
   plan_.returns.emplace(topic.name, std::move(record));
 }
 

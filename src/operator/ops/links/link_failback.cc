@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/wording.h"
 #include "links/link_effects.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/ops/batches.h"
@@ -40,6 +41,59 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
     return fail(Errc::kNotFound,
                 fmt::format("link {} has no topic that can become a mirror again", link.name));
   return chosen;
+}
+
+// The coordinator asks the source for its trims only after it has found a topic that can return.
+Result<LinkStatus> find_link_with_trims(Session& session, const std::string& name) {
+  const auto is_pending = [](const LinkReturn& one) { return !one.record.text.empty() && !one.trimmed; };
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(3);
+  auto link = find_link(session, name);
+  while (link && std::ranges::any_of(link->returns, is_pending) && Cluster::pause(end))
+    link = find_link(session, name);
+  return link;
+}
+
+// Returns how many offsets that this cluster still has were trimmed from the promoted copy.
+Result<int64_t> count_trimmed(Session& session, const LinkReturn& offer,
+                              const std::vector<FailbackCut>& cuts) {
+  if (offer.trimmed->empty()) return 0;
+  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::vector{offer.topic}));
+  TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(session.cluster(), metadata, kEarliest));
+  int64_t count = 0;
+  for (const FailbackCut& cut : cuts) {
+    if (cut.topic != offer.topic || cut.partition >= std::ssize(*offer.trimmed)) continue;
+    const auto start = starts.find({cut.topic, cut.partition});
+    if (start == starts.end() || start->second.error != wire::ErrorCode::kNone)
+      return fail(Errc::kBusy,
+                  fmt::format("{} partition {}: the start offset is unknown", cut.topic, cut.partition));
+    const Offset until = std::min((*offer.trimmed)[static_cast<size_t>(cut.partition)], cut.common);
+    count += std::max<Offset>(until - start->second.offset, 0);
+  }
+  return count;
+}
+
+// A mirror follows the trims of its source, including those that were only meant to free the copy's disks.
+Status check_trims(Session& session, const LinkReturn& offer, const std::vector<FailbackCut>& cuts,
+                   const LinkFailbackOptions& options) {
+  if (!offer.trimmed) {
+    session.report.warn_last(fmt::format(
+        "cannot determine whether the copy of {} was trimmed in the other cluster; if so, the failback "
+        "deletes the same records here. Compare the start offsets with 'tributary topic describe'",
+        offer.topic));
+    return {};
+  }
+  TRIBUTARY_ASSIGN(const int64_t count, count_trimmed(session, offer, cuts));
+  if (count == 0) return {};
+  const std::string loss = fmt::format(
+      "the copy of {} was trimmed in the other cluster, so the failback also deletes up to {} from its start",
+      offer.topic, number_of(count, "record"));
+  if (options.topics.empty() && !options.dry_run)
+    return fail(Errc::kDenied,
+                fmt::format("{}. Nothing was changed. Save them with 'tributary replay {} --into "
+                            "TOPIC', and accept the loss with --topic {}",
+                            loss, offer.topic, offer.topic));
+  session.report.warn_last(options.topics.empty() ? loss + "; it requires --topic " + offer.topic : loss);
+  return {};
 }
 
 Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
@@ -144,18 +198,15 @@ Json to_json(const FailbackCut& cut) {
 
 Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
                                                               const LinkFailbackOptions& options) {
-  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+  TRIBUTARY_ASSIGN(const LinkStatus link, find_link_with_trims(session, options.name));
   TRIBUTARY_ASSIGN(const auto returns, choose(session, link, options));
   TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
+  for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
   note_compacted_topics(session, cuts);
   TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
   std::vector<std::string> topics(returns.size());
   std::ranges::transform(returns, topics.begin(), &LinkReturn::topic);
   note_uncopied_groups(session, link, topics);
-  session.report.warn_last(
-      "if these topics were trimmed in the other cluster, the failback deletes the same records here, and "
-      "does "
-      "not count them; compare the start offsets in both clusters with 'tributary topic describe'");
   if (options.dry_run) {
     for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
     return cuts;

@@ -27,7 +27,7 @@ auto badness(std::string_view state) { return std::ranges::find(kWorstFirst, sta
 void add(LinkStatus& link, const LinkReturn& offer) {
   auto known = std::ranges::find(link.returns, offer.topic, &LinkReturn::topic);
   if (known == link.returns.end()) known = link.returns.insert(known, offer);
-  if (known->record.text.empty()) *known = offer;
+  if (known->record.text.empty() || offer.trimmed) *known = offer;
 }
 
 void add(LinkStatus& link, int32_t broker, const reports::Link& from) {

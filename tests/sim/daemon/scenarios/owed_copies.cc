@@ -91,7 +91,7 @@ void topics_come_and_go_while_the_link_is_away(Site& site) {
                "bids-trimmed-0: missing offsets 0 to 3"}));
   EXPECT(has(platform.link_state().at("reason").get<std::string>(), "link waive eu"));
   EXPECT(says(platform.centre.attempt("link waive eu"), 0, {"bids may lack records of bids"}));
-  EXPECT(says(platform.run("verify", "--deep"), 0));
+  EVENTUALLY(says(platform.run("verify", "--deep"), 0));
   EVENTUALLY(platform.link_state().at("notes").empty());
 }
 
@@ -459,15 +459,35 @@ void records_are_replayed_during_a_move(Site& site) {
   centre.tool("topic create held -p 1");
   centre.produce("held", Range{0, 10});
   EXPECT(says(centre.attempt("replay held --into eu.orders"), 2, {"read-only mirror"}));
-  EXPECT(says(centre.attempt("topic trim-prefix eu.orders -o end --dry-run"), 0, {"original topic orders"}));
   centre.tool("link promote eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   centre.tool("replay held --into eu.orders --wait");
   eu.tool("link create central --source {} --topic eu.orders", site.address(4));
-  EVENTUALLY(says(eu.attempt("link failback central"), 0, {"trimmed in the other cluster"}));
+  EVENTUALLY(eu.attempt("link failback central"));
   eu.expect_records("orders", Range{0, 10});
   EVENTUALLY(eu.attempt("link promote central"));
   centre.expect_records("all", Range{0, 10});
+}
+
+void failback_of_a_trimmed_copy(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  const Operator &eu = platform.eu, &centre = platform.centre;
+  eu.produce("orders", Range{0, 10});
+  centre.expect_records("eu.orders", Range{0, 10});
+  EXPECT(says(centre.attempt("topic trim-prefix eu.orders -o 4 --no-confirm"), 0, {"original topic orders"}));
+  centre.tool("link promote eu");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"up to 4 records"}));
+  EXPECT(says(eu.attempt("link failback central"), 1, {"up to 4 records", "Nothing was changed"}));
+  eu.expect_records("orders", Range{0, 10});
+  eu.tool("topic trim-prefix orders -o 4 --no-confirm");
+  EXPECT(!has(eu.attempt("link failback central --dry-run").errors, "trimmed"));
+  centre.tool("topic trim-prefix eu.orders -o 5 --no-confirm");
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"up to 1 record"}));
+  EXPECT(says(eu.attempt("link failback central --topic orders"), 0, {"up to 1 record"}));
+  EVENTUALLY(eu.tool("consume orders -o start:end -n 1 -f %o") == "5");
 }
 
 void files_of_a_late_hour_are_lost(Site& site) {
@@ -532,6 +552,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(promotion_waits_for_a_group_that_is_hidden),
                                        SCENARIO(promotion_names_a_group_with_members_here),
                                        SCENARIO(records_are_replayed_during_a_move),
+                                       SCENARIO(failback_of_a_trimmed_copy),
                                        SCENARIO(files_of_a_late_hour_are_lost),
                                        SCENARIO(mirror_archives_what_its_source_trims),
                                        SCENARIO(verify_waits_once_for_the_store)});
