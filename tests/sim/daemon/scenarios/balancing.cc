@@ -161,8 +161,9 @@ void restarts_move_nothing(Site& site) {
 void nothing_moves_until_healing_is_turned_on(Site& site) {
   form(site);
   site.tool("config unset --broker-defaults balance.mode");
+  const int before = site.broker(4).replicas;
   site.kill({4});
-  THROUGHOUT(2 * kDelay, moves(site) == 0 && site.broker(4).replicas == kPartitions / 2);
+  THROUGHOUT(2 * kDelay, moves(site) == 0 && before > 0 && site.broker(4).replicas == before);
   site.tool("config set --broker-defaults balance.mode=heal");
   EVENTUALLY(count_on(site, 4) == 0);
 }
