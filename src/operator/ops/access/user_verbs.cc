@@ -162,11 +162,20 @@ Result<UserCredentials> existing_credentials(Session& session, const std::string
   return credentials;
 }
 
+void note_http_users(Session& session, const std::vector<BrokerAccess>& brokers, const std::string& name) {
+  if (std::ranges::any_of(brokers, &BrokerAccess::has_http_users))
+    session.report.footnote(fmt::format(
+        "this does not affect the schema registry and the admin port. If {} is in schema.registry.users or "
+        "admin.users.*, the old password works there until you change the brokers' configuration",
+        printable(name)));
+}
+
 Status delete_user(Session& session, const std::vector<BrokerAccess>& brokers, const std::string& name,
                    const UserDeleteOptions& options) {
   TRIBUTARY_ASSIGN(const UserCredentials credentials, credentials_of(session.cluster(), kAnyBroker, name));
   if (credentials.empty()) return fail(Errc::kNotFound, "there is no such user");
   TRIBUTARY_TRY(guard_own_user(session, brokers, name, std::nullopt, options.force));
+  note_http_users(session, brokers, name);
   if (options.dry_run) {
     session.report.footnote(fmt::format(
         "user {} would no longer be able to authenticate; its open connections and its ACLs would remain",
@@ -233,6 +242,7 @@ Result<ChangedUser> user_passwd(Session& session, const UserPasswordOptions& opt
   if (options.dry_run)
     session.report.footnote(fmt::format(
         "user {} would no longer be able to authenticate with the old password", printable(options.name)));
+  note_http_users(session, brokers, options.name);
   return user;
 }
 

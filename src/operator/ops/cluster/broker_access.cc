@@ -1,5 +1,7 @@
 #include "cluster/broker_access.h"
 
+#include <algorithm>
+#include <array>
 #include <future>
 
 #include "cluster/brokers.h"
@@ -14,6 +16,9 @@ namespace {
 
 constexpr std::string_view kAuthorizerClass = "authorizer.class.name", kSuperUsers = "super.users",
                            kAllowEveryone = "allow.everyone.if.no.acl.found";
+constexpr std::array<std::string_view, 3> kHttpUsers{"admin.users.view", "admin.users.operate",
+                                                     "schema.registry.users"};
+constexpr int8_t kDefaultConfig = 5;  // the values of passwords are hidden, but their source is not
 constexpr std::chrono::seconds kAccessTimeout{3};
 
 void take_access_entry(std::string_view name, std::string_view value, BrokerAccess& broker) {
@@ -33,6 +38,7 @@ Status ask_for_access(Cluster& cluster, OpenUses uses, BrokerAccess& broker) {
   resource.resource_name = name;
   resource.configuration_keys =
       std::vector{kAuthorizerClass, kSuperUsers, kAllowEveryone, reports::kOwnLogins};
+  std::ranges::copy(kHttpUsers, std::back_inserter(*resource.configuration_keys));
   if (uses == OpenUses::kWith) resource.configuration_keys->push_back(reports::kOpenUses);
   TRIBUTARY_ASSIGN(const auto answer,
                    cluster.ask<wire::DescribeConfigsResponse>(broker.id, request).map_error([](Error error) {
@@ -45,7 +51,11 @@ Status ask_for_access(Cluster& cluster, OpenUses uses, BrokerAccess& broker) {
       return fail(Errc::kDenied, "this principal lacks DESCRIBE_CONFIGS on the cluster");
     if (result.error_code != wire::ErrorCode::kNone)
       return fail(Errc::kBusy, describe(result.error_code, result.error_message.value_or("")));
-    for (const auto& entry : result.configs) take_access_entry(entry.name, entry.value.value_or(""), broker);
+    for (const auto& entry : result.configs) {
+      take_access_entry(entry.name, entry.value.value_or(""), broker);
+      broker.has_http_users |=
+          std::ranges::count(kHttpUsers, entry.name) > 0 && entry.config_source != kDefaultConfig;
+    }
   }
   return {};
 }

@@ -20,6 +20,7 @@ struct BrokerAccess {
   bool allows_by_default = false;
   std::vector<reports::OwnLogin> logins = {};  // none from Apache Kafka, and from Tributary up to 0.2.0
   AccessRules open_uses = {};                  // what only allow.everyone.if.no.acl.found has allowed here
+  bool has_http_users = false;                 // of the admin port or the schema registry
 
   security::Authorizer authorizer() const { return {super_users, allows_by_default}; }
   bool shows_settings() const { return !super_users.empty() || allows_by_default; }

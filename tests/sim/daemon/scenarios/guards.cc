@@ -151,7 +151,7 @@ void nodes_keep_their_user(Site& site) {
     says(site.attempt("{} --dry-run --force", change), 0, {"node is the inter-broker user"});
   }
   site.tool("user passwd node --new-password-file node.password");
-  site.tool("user passwd anna --generate");
+  EXPECT(says(site.attempt("user passwd anna --generate"), 0, {"the old password works there"}));
   site.tool("user passwd node --generate --force");
   EVENTUALLY(site.attempt("user passwd node --new-password-file node.password"));
   site.wait_until_healthy();
