@@ -91,7 +91,7 @@ struct FailbackCut {
   std::string topic;
   int32_t partition = 0;
   int32_t leader = -1;
-  Offset common = 0, end = 0;
+  Offset start = 0, common = 0, end = 0;
   std::optional<int64_t> records;  // only a dry run counts them
 };
 Json to_json(const FailbackCut& cut);

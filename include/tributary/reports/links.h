@@ -41,12 +41,13 @@ struct LinkReturn {  // a topic that can become a mirror of its promoted copy, o
   // By partition, the offset below which the mirror would delete the records, because they were trimmed in
   // the source. Zeros at the end are left out. Only the link's coordinator knows this.
   std::optional<std::vector<int64_t>> trimmed = {};
+  std::optional<int64_t> trimmed_age_ms = {};  // how long ago the source was asked for them
 
   void fields(auto& f) {
     f("reason", reason);
     if (f.has(!record.text.empty())) f("record", record);
     f("topic", topic);
-    if (f.has(trimmed.has_value())) f("trimmed", trimmed);
+    if (f.has(trimmed.has_value())) f("trimmed", trimmed, "trimmed_age_ms", trimmed_age_ms);
   }
 };
 

@@ -82,6 +82,9 @@ LinkReport LinkAgent::report() const {
   for (const auto& [group, note] : group_configs_.notes()) report.notes.emplace("group " + group, note);
   report.returns = returns_;
   report.trims = trims_;
+  if (!plan_due_)
+    report.trims_age =
+        std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - source_.read_at());
   report.groups = groups_.report();
   if (speaks_) {
     report.refused.merge(coordinator_.refused());

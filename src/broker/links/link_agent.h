@@ -33,6 +33,10 @@ class LinkAgent {
   GapRecorder& gaps() { return gaps_; }
   void request_metadata_refresh() { source_.request_metadata_refresh(); }
   LinkReport report() const;  // without name and definition
+  // Whoever asks for a report may be about to fail back, and then waits for newer trims.
+  void refresh_trims() {
+    if (!trims_.empty()) source_.look_soon();
+  }
 
  private:
   void plan();

@@ -139,6 +139,7 @@ reports::LinkReturn to_told(const LinkReport& link, const std::string& topic,
   reports::LinkReturn told{topic, std::move(reason), {link::to_json(*offered)}};
   if (const auto trims = link.trims.find(topic); trims != link.trims.end()) {
     told.trimmed = trims->second;
+    if (link.trims_age) told.trimmed_age_ms = link.trims_age->count();
     while (!told.trimmed->empty() && told.trimmed->back() <= 0) told.trimmed->pop_back();
     if (told.trimmed->size() > kMostTrims) told.trimmed.reset();
   }

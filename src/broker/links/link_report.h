@@ -84,6 +84,7 @@ struct LinkReport {
   std::map<std::string, std::string> refused;                // topics here that are not copied, and why
   std::map<std::string, Result<link::MirrorTopic>> returns;  // as in link::Plan
   std::map<std::string, std::vector<Offset>> trims;          // as in link::Plan
+  std::optional<std::chrono::milliseconds> trims_age;
   GroupSyncReport groups;
   link::Waiver waiver;
   bool has_source = false;  // as in reports::Link

@@ -203,6 +203,7 @@ std::vector<LinkReport> Links::report() const {
     LinkReport& report = reports.emplace_back();
     if (held.agent) {
       report = held.agent->report();
+      held.agent->refresh_trims();
     } else {
       report.state = held.refusal.empty() ? "paused" : "refused";
       report.reason = held.refusal;

@@ -12,7 +12,7 @@ namespace {
 // Only another broker can name the successor of one that hangs. A slow source gets more time.
 constexpr milliseconds kShortestWatchTimeout{5'000}, kLongestWatchTimeout{30'000};
 constexpr milliseconds kShortestRest{100};
-constexpr milliseconds kWhileHeld{1'000};
+constexpr milliseconds kWhileHeld{1'000}, kSoon{1'000};
 constexpr size_t kFewTopics = 500;  // it is cheap to ask each time whether they have become copies
 constexpr milliseconds kDetailsEvery{30'000};
 
@@ -66,6 +66,10 @@ void SourceWatch::request_metadata_refresh() {
   if (!looking_ && timer_.time_left() > rest_) look_in(rest_);
 }
 
+void SourceWatch::look_soon() {
+  if (!looking_ && timer_.time_left() > kSoon) look_in(kSoon);
+}
+
 void SourceWatch::set_refused(bool is_refused) {
   if (std::exchange(is_refused_, is_refused) != is_refused && is_refused) request_metadata_refresh();
 }
@@ -95,6 +99,7 @@ void SourceWatch::look_in(milliseconds wait) {
 
 void SourceWatch::look() {
   looking_ = true;
+  look_began_ = steady_clock::now();
   channel_->call<wire::MetadataResponse>(
       address(), metadata_request_, timeout_.count(),
       while_alive_([this](const wire::MetadataResponse* answer) { take(answer); }));
@@ -158,6 +163,7 @@ const link::SourceTopic* SourceWatch::known_of(const std::string& topic, const U
 void SourceWatch::finish(bool answered) {
   looking_ = false;
   answers_ += answered;
+  if (answered) read_at_ = look_began_;
   const bool has_news = fault_ != fault_said_ || (answered && tells_each_answer_);
   if (fault_ != fault_said_)
     fault_.empty() ? spdlog::info("link {}: the source is responding again", link_->name)

@@ -31,6 +31,9 @@ class SourceWatch {
   const std::string& fault() const { return fault_said_; }
   // Somebody has noticed a change at the source. Asks it soon, but waits longer after each false alarm.
   void request_metadata_refresh();
+  void look_soon();  // within a second, unless it is looking now
+  // When it began to ask for what the catalog has.
+  std::chrono::steady_clock::time_point read_at() const { return read_at_; }
   // The link takes the source for held. So it is asked often, and for everything.
   void set_refused(bool is_refused);
   void want_configs(bool wanted);
@@ -76,6 +79,7 @@ class SourceWatch {
   uint64_t answers_ = 0;
   bool tells_each_answer_ = false;
   std::chrono::steady_clock::time_point details_due_;  // when known details are requested again
+  std::chrono::steady_clock::time_point look_began_, read_at_;
   wire::MetadataRequest metadata_request_;
   net::WhileAlive while_alive_;
 };

@@ -21,6 +21,11 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
   std::vector<LinkReturn> chosen;
   for (const std::string& topic : options.topics) {
     const auto offer = std::ranges::find(link.returns, topic, &LinkReturn::topic);
+    const auto is_mirrored = [&](const LinkPartition& one) {
+      return one.topic == topic && one.mode == "mirror" && one.state != "promoted";
+    };
+    if (offer == link.returns.end() && std::ranges::any_of(link.partitions, is_mirrored))
+      return fail(Errc::kNotFound, fmt::format("{} is already a mirror of link {}", topic, link.name));
     if (offer == link.returns.end())
       return fail(Errc::kNotFound, fmt::format("{} was not copied from this cluster by the source of link {}",
                                                topic, link.name));
@@ -43,31 +48,30 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
   return chosen;
 }
 
-// The coordinator asks the source for its trims only after it has found a topic that can return.
+// Waits until the coordinator has read the source's trims again. Those that it has read before this call
+// lose their age.
 Result<LinkStatus> find_link_with_trims(Session& session, const std::string& name) {
-  const auto is_pending = [](const LinkReturn& one) { return !one.record.text.empty() && !one.trimmed; };
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(3);
-  auto link = find_link(session, name);
-  while (link && std::ranges::any_of(link->returns, is_pending) && Cluster::pause(end))
-    link = find_link(session, name);
-  return link;
+  const auto begin = std::chrono::steady_clock::now();
+  for (;;) {
+    const auto waited = std::chrono::steady_clock::now() - begin;
+    TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, name));
+    bool has_all = true;
+    for (LinkReturn& offer : link.returns) {
+      if (offer.trimmed_age_ms && std::chrono::milliseconds(*offer.trimmed_age_ms) > waited)
+        offer.trimmed_age_ms.reset();
+      has_all &= offer.record.text.empty() || offer.trimmed_age_ms;
+    }
+    if (has_all || !Cluster::pause(begin + std::chrono::seconds(8))) return link;
+  }
 }
 
 // Returns how many offsets that this cluster still has were trimmed from the promoted copy.
-Result<int64_t> count_trimmed(Session& session, const LinkReturn& offer,
-                              const std::vector<FailbackCut>& cuts) {
-  if (offer.trimmed->empty()) return 0;
-  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::vector{offer.topic}));
-  TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(session.cluster(), metadata, kEarliest));
+int64_t count_trimmed(const LinkReturn& offer, const std::vector<FailbackCut>& cuts) {
   int64_t count = 0;
   for (const FailbackCut& cut : cuts) {
-    if (cut.topic != offer.topic || cut.partition >= std::ssize(*offer.trimmed)) continue;
-    const auto start = starts.find({cut.topic, cut.partition});
-    if (start == starts.end() || start->second.error != wire::ErrorCode::kNone)
-      return fail(Errc::kBusy,
-                  fmt::format("{} partition {}: the start offset is unknown", cut.topic, cut.partition));
+    if (cut.topic != offer.topic || !offer.trimmed || cut.partition >= std::ssize(*offer.trimmed)) continue;
     const Offset until = std::min((*offer.trimmed)[static_cast<size_t>(cut.partition)], cut.common);
-    count += std::max<Offset>(until - start->second.offset, 0);
+    count += std::max<Offset>(until - cut.start, 0);
   }
   return count;
 }
@@ -75,25 +79,30 @@ Result<int64_t> count_trimmed(Session& session, const LinkReturn& offer,
 // A mirror follows the trims of its source, including those that were only meant to free the copy's disks.
 Status check_trims(Session& session, const LinkReturn& offer, const std::vector<FailbackCut>& cuts,
                    const LinkFailbackOptions& options) {
-  if (!offer.trimmed) {
+  if (!offer.trimmed_age_ms)
     session.report.warn_last(fmt::format(
         "cannot determine whether the copy of {} was trimmed in the other cluster; if so, the failback "
         "deletes the same records here. Compare the start offsets with 'tributary topic describe'",
         offer.topic));
-    return {};
-  }
-  TRIBUTARY_ASSIGN(const int64_t count, count_trimmed(session, offer, cuts));
+  const int64_t count = count_trimmed(offer, cuts);
   if (count == 0) return {};
   const std::string loss = fmt::format(
       "the copy of {} was trimmed in the other cluster, so the failback also deletes up to {} from its start",
       offer.topic, number_of(count, "record"));
   if (options.topics.empty() && !options.dry_run)
     return fail(Errc::kDenied,
-                fmt::format("{}. Nothing was changed. Save them with 'tributary replay {} --into "
-                            "TOPIC', and accept the loss with --topic {}",
+                fmt::format("{}. Nothing was changed. Save them with 'tributary replay {} --into TOPIC', "
+                            "and accept the loss with --topic {}",
                             loss, offer.topic, offer.topic));
   session.report.warn_last(options.topics.empty() ? loss + "; it requires --topic " + offer.topic : loss);
   return {};
+}
+
+Result<Offset> offset_in(const OffsetList& list, const PartitionId& id, std::string_view which) {
+  const auto found = list.find(id);
+  if (found != list.end() && found->second.error == wire::ErrorCode::kNone) return found->second.offset;
+  return fail(Errc::kBusy,
+              fmt::format("{} partition {}: the {} offset is unknown", id.first, id.second, which));
 }
 
 Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
@@ -101,6 +110,7 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
   std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
   TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(names));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
+  TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(session.cluster(), metadata, kEarliest));
   std::vector<FailbackCut> cuts;
   for (const LinkReturn& offer : returns) {
     const auto common = link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).ends;
@@ -109,14 +119,12 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
     const TopicInfo* topic = metadata.find(offer.topic);
     for (size_t i = 0; topic != nullptr && i < topic->partitions.size(); ++i) {
       const PartitionInfo& partition = topic->partitions[i];
-      const auto end = ends.find({offer.topic, partition.index});
-      if (end == ends.end() || end->second.error != wire::ErrorCode::kNone)
-        return fail(Errc::kBusy,
-                    fmt::format("{} partition {}: the end offset is unknown", offer.topic, partition.index));
-      const Offset until = end->second.offset;
+      TRIBUTARY_ASSIGN(const Offset until, offset_in(ends, {offer.topic, partition.index}, "end"));
+      TRIBUTARY_ASSIGN(const Offset start, offset_in(starts, {offer.topic, partition.index}, "start"));
       cuts.push_back({offer.topic,
                       partition.index,
                       partition.leader,
+                      start,
                       std::min(i < common.size() ? common[i] : 0, until),
                       until,
                       {}});
@@ -132,8 +140,9 @@ Status count_records(Session& session, FailbackCut& cut) {
     if (!batch.is_control()) *cut.records += batch.record_count();
     return Status{};
   };
+  const Offset from = std::max(cut.start, cut.common);
   TRIBUTARY_TRY(
-      read_batches(session.cluster(), {{cut.topic, cut.partition}, cut.leader, cut.common, cut.end}, count));
+      read_batches(session.cluster(), {{cut.topic, cut.partition}, cut.leader, from, cut.end}, count));
   return {};
 }
 
