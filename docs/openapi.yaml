@@ -962,7 +962,7 @@ paths:
       summary: Turn topics back into mirrors, deleting the records that the source lacks
       requestBody:
         content:
-          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+          application/json: {schema: {$ref: '#/components/schemas/Failback'}}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Cut'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -2043,6 +2043,11 @@ components:
       type: object
       properties:
         topics: {type: array, items: {type: string}, description: Mirrors in this cluster. The default is the whole link.}
+    Failback:
+      allOf: [{$ref: '#/components/schemas/MirrorChoice'}]
+      type: object
+      properties:
+        force: {type: boolean, description: Also deletes the records that were trimmed from the promoted copy.}
     MirrorState:
       type: object
       required: [topic, state]

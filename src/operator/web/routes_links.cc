@@ -28,11 +28,17 @@ Reply post_waive(Call& call) {
   return call.named(options.name).dry_run(options.dry_run).run(ops::link_waive, options);
 }
 
-template <auto kOperation, typename Options = ops::LinkTopicsOptions>
+template <auto kOperation>
 Reply post_to_link(Call& call) {
-  Options options;
+  ops::LinkTopicsOptions options;
   call.named(options.name).take("topics", options.topics, "--topic").dry_run(options.dry_run);
   return call.run(kOperation, options);
+}
+
+Reply post_failback(Call& call) {
+  ops::LinkFailbackOptions options;
+  call.named(options.name).take("topics", options.topics, "--topic").take("force", options.force);
+  return call.dry_run(options.dry_run).run(ops::link_failback, options);
 }
 
 Reply post_rewind(Call& call) {
@@ -75,8 +81,7 @@ constexpr Route kLinkRoutes[] = {
     {"POST", "/v1/links/*/resume", "link resume", post_to_link<ops::link_resume>},
     {"POST", "/v1/links/*/promote", "link promote", post_to_link<ops::link_promote>},
     {"POST", "/v1/links/*/failover", "link failover", post_to_link<ops::link_failover>},
-    {"POST", "/v1/links/*/failback", "link failback",
-     post_to_link<ops::link_failback, ops::LinkFailbackOptions>},
+    {"POST", "/v1/links/*/failback", "link failback", post_failback},
     {"POST", "/v1/links/*/rewind", "link rewind", post_rewind},
     {"POST", "/v1/links/*/waive", "link waive", post_waive},
     {"POST", "/v1/replay", "replay", post_replay},

@@ -118,6 +118,8 @@ void add_link_commands(CLI::App& program, Session& session) {
            "Only this topic, by its name in this cluster; default: all topics of the link");
   back.add_flag("-d,--dry,--dry-run", failback.dry_run,
                 "Only show which records would be removed from this cluster");
+  back.add_flag("--force", failback.force,
+                "Also delete the records that were trimmed from the promoted copy");
   CLI::App& again = *link.add_subcommand(
       "rewind", "Copy source records again from an earlier position (aggregation flows only)");
   LinkRewindOptions& rewind = bind(again, session, link_rewind, print_rewind);

@@ -151,9 +151,10 @@ void note_uncopied_groups(Session& session, const LinkStatus& link, const std::v
                                          link.name, groups.error().message));
   } else if (!groups->empty()) {
     session.report.warn_last(fmt::format(
-        "link {} does not copy the offsets of the consumer group{} {}, so records that were consumed at the "
-        "source are consumed again in this cluster; add {} to the link's groups before the promotion",
-        link.name, groups->size() == 1 ? "" : "s", in_words(*groups), groups->size() == 1 ? "it" : "them"));
+        "link {} does not copy the offsets of the consumer group{} {}. If such a group also consumes at the "
+        "source, it consumes those records again in this cluster; then add it to the link's groups before "
+        "the promotion",
+        link.name, groups->size() == 1 ? "" : "s", in_words(*groups)));
   } else if (definition->groups.empty()) {
     session.report.warn_last(
         fmt::format("link {} copies no consumer group offsets; a group that moves to this cluster starts "

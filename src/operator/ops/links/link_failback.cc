@@ -65,15 +65,33 @@ Result<LinkStatus> find_link_with_trims(Session& session, const std::string& nam
   }
 }
 
-// Returns how many offsets that this cluster still has were trimmed from the promoted copy.
-int64_t count_trimmed(const LinkReturn& offer, const std::vector<FailbackCut>& cuts) {
-  int64_t count = 0;
+struct Trims {
+  int64_t deleted = 0;  // offsets that this cluster still has
+  int64_t missing = 0;  // offsets after the common end, which the link cannot fetch
+};
+
+Trims count_trims(const LinkReturn& offer, const std::vector<FailbackCut>& cuts) {
+  Trims trims;
   for (const FailbackCut& cut : cuts) {
     if (cut.topic != offer.topic || !offer.trimmed || cut.partition >= std::ssize(*offer.trimmed)) continue;
-    const Offset until = std::min((*offer.trimmed)[static_cast<size_t>(cut.partition)], cut.common);
-    count += std::max<Offset>(until - cut.start, 0);
+    const Offset until = (*offer.trimmed)[static_cast<size_t>(cut.partition)];
+    trims.deleted += std::max<Offset>(std::min(until, cut.common) - cut.start, 0);
+    trims.missing += std::max<Offset>(until - cut.common, 0);
   }
-  return count;
+  return trims;
+}
+
+std::string describe_trims(const std::string& topic, const Trims& trims) {
+  std::string text = fmt::format("the copy of {} was trimmed in the other cluster", topic);
+  if (trims.deleted > 0)
+    text += fmt::format(", so the failback also deletes up to {} from its start",
+                        number_of(trims.deleted, "record"));
+  if (trims.missing > 0)
+    text += fmt::format(
+        ". The trim included up to {} after COMMON-END, which this cluster never had; the mirror fails "
+        "unless its flow has archive: true or lost: gap",
+        number_of(trims.missing, "record"));
+  return text;
 }
 
 // A mirror follows the trims of its source, including those that were only meant to free the copy's disks.
@@ -84,18 +102,18 @@ Status check_trims(Session& session, const LinkReturn& offer, const std::vector<
         "cannot determine whether the copy of {} was trimmed in the other cluster; if so, the failback "
         "deletes the same records here. Compare the start offsets with 'tributary topic describe'",
         offer.topic));
-  const int64_t count = count_trimmed(offer, cuts);
-  if (count == 0) return {};
-  const std::string loss = fmt::format(
-      "the copy of {} was trimmed in the other cluster, so the failback also deletes up to {} from its start",
-      offer.topic, number_of(count, "record"));
-  if (options.topics.empty() && !options.dry_run)
-    return fail(Errc::kDenied,
-                fmt::format("{}. Nothing was changed. Save them with 'tributary replay {} --into TOPIC', "
-                            "and accept the loss with --topic {}",
-                            loss, offer.topic, offer.topic));
-  session.report.warn_last(options.topics.empty() ? loss + "; it requires --topic " + offer.topic : loss);
-  return {};
+  const Trims trims = count_trims(offer, cuts);
+  if (trims.deleted == 0 && trims.missing == 0) return {};
+  const std::string loss = describe_trims(offer.topic, trims);
+  if (options.force || options.dry_run) {
+    session.report.warn_last(options.force ? loss : loss + ". The failback requires --force");
+    return {};
+  }
+  session.report.offer_force();
+  return fail(Errc::kDenied,
+              fmt::format("{}. Nothing was changed. Save this cluster's records with 'tributary replay {} "
+                          "--into TOPIC', and accept the loss with --force",
+                          loss, offer.topic));
 }
 
 Result<Offset> offset_in(const OffsetList& list, const PartitionId& id, std::string_view which) {

@@ -485,10 +485,22 @@ void failback_of_a_trimmed_copy(Site& site) {
   eu.tool("topic trim-prefix orders -o 4 --no-confirm");
   EXPECT(!has(eu.attempt("link failback central --dry-run").errors, "trimmed"));
   centre.tool("topic trim-prefix eu.orders -o 5 --no-confirm");
-  EXPECT(says(eu.attempt("link failback central"), 1, {"up to 1 record"}));
-  EXPECT(says(eu.attempt("link failback central --topic orders"), 0, {"up to 1 record"}));
+  EXPECT(says(eu.attempt("link failback central --topic orders"), 1, {"up to 1 record"}));
+  EXPECT(says(eu.attempt("link failback central --force"), 0, {"up to 1 record"}));
   EVENTUALLY(eu.tool("consume orders -o start:end -n 1 -f %o") == "5");
   EXPECT(says(eu.attempt("link failback central --topic orders"), 1, {"already a mirror"}));
+}
+
+void failback_of_a_copy_that_was_trimmed_after_the_common_end(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  const Operator &eu = platform.eu, &centre = platform.centre;
+  centre.tool("link promote eu");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  centre.produce("eu.orders", Range{0, 10});
+  centre.tool("topic trim-prefix eu.orders -o 7 --no-confirm");
+  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(says(eu.attempt("link failback central"), 1, {"7 records after COMMON-END", "lost: gap"}));
 }
 
 void failback_of_a_topic_that_was_trimmed_here(Site& site) {
@@ -568,6 +580,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(records_are_replayed_during_a_move),
                                        SCENARIO(failback_of_a_trimmed_copy),
                                        SCENARIO(failback_of_a_topic_that_was_trimmed_here),
+                                       SCENARIO(failback_of_a_copy_that_was_trimmed_after_the_common_end),
                                        SCENARIO(files_of_a_late_hour_are_lost),
                                        SCENARIO(mirror_archives_what_its_source_trims),
                                        SCENARIO(verify_waits_once_for_the_store)});
