@@ -11,6 +11,7 @@ namespace tributary::broker {
 namespace {
 // Waits a moment before it plans, so that changes that come together need only one plan.
 constexpr std::chrono::milliseconds kPlanAfter{50};
+constexpr std::chrono::seconds kCheckSchemaAccessEvery{10};
 
 std::shared_ptr<LinkThrottle> throttle_of(const link::LinkDefinition& link) {
   if (link.max_bytes_per_second == 0) return nullptr;
@@ -52,7 +53,10 @@ LinkAgent::LinkAgent(LinkService& service, link::LinkDefinition definition, clie
       groups_(service, {service.node.control, *security_}, link_),
       group_configs_(service, {service.node.control, *security_}, link_),
       plan_timer_(service.node.control),
-      work_(service.node.shards.size()) {}
+      schemas_timer_(service.node.control),
+      work_(service.node.shards.size()) {
+  if (has_schemas_flow(*link_)) watch_schema_access();
+}
 
 LinkAgent::~LinkAgent() {
   for (auto& shard : node_.shards)
@@ -97,6 +101,11 @@ LinkReport LinkAgent::report() const {
   if (report.reason.empty() && !deleted_sources_.empty())
     report.reason = fmt::format("{}: {}", deleted_sources_.begin()->first, deleted_sources_.begin()->second);
   return report;
+}
+
+void LinkAgent::watch_schema_access() {
+  source_schemas_->recheck_access();
+  schemas_timer_.after(kCheckSchemaAccessEvery, [this] { watch_schema_access(); });
 }
 
 void LinkAgent::plan_soon() {

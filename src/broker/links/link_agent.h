@@ -29,6 +29,7 @@ class LinkAgent {
   // This cluster's metadata has a new revision.
   void follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors);
   void plan_soon();
+  void watch_schema_access();
   const link::GroupOffsets& group_offsets() const { return groups_.offsets(); }
   GapRecorder& gaps() { return gaps_; }
   void request_metadata_refresh() { source_.request_metadata_refresh(); }
@@ -60,7 +61,7 @@ class LinkAgent {
   GapRecorder gaps_;
   GroupOffsetReplicator groups_;
   GroupConfigReplicator group_configs_;
-  net::Timer plan_timer_;
+  net::Timer plan_timer_, schemas_timer_;
   bool plan_due_ = false;
   std::map<std::string, std::string> refused_;  // of the last plan, like the next four
   std::map<std::string, std::string> remarks_;

@@ -154,6 +154,13 @@ uint64_t SourceSchemas::ask() {
   return question;
 }
 
+void SourceSchemas::recheck_access() {
+  Lock lock(mutex_);
+  if (!is_denied_) return;
+  lock.unlock();
+  ask();
+}
+
 bool SourceSchemas::is_answered(uint64_t question) const {
   const Lock lock(mutex_);
   return answered_ >= question;
@@ -246,6 +253,9 @@ Status SourceSchemas::read_source() {
     if (!is_denied) TRIBUTARY_TRY(add_schema_topic(*source_->cluster, name, topics));
     if (is_denied && denied.empty() && (!linked.contains(name) || !linked.at(name).empty())) denied = name;
   }
+  lock.lock();
+  is_denied_ = !denied.empty();
+  lock.unlock();
   if (denied.empty()) {
     service_.node.problems.clear(kSchemasDenied, link_);
   } else {

@@ -36,6 +36,7 @@ class SourceSchemas final : public schema::Catalog, public std::enable_shared_fr
   // Has the schemas of both clusters read again. Returns a number for is_answered().
   uint64_t ask();
   bool is_answered(uint64_t question) const;
+  void recheck_access();  // if the source has denied it, because no further record may ask again
   // As of the last answer. Reports a schema that the source has, but that this link does not copy.
   bool is_on_its_way(const schema::SchemaName& name) const;
   std::string waiting_for(const schema::SchemaName& name) const;
@@ -60,6 +61,7 @@ class SourceSchemas final : public schema::Catalog, public std::enable_shared_fr
   std::vector<client::Address> brokers_ GUARDED_BY(mutex_);
   LinkedTopics linked_topics_ GUARDED_BY(mutex_);
   bool is_busy_ GUARDED_BY(mutex_) = false;
+  bool is_denied_ GUARDED_BY(mutex_) = false;
   std::string fault_ GUARDED_BY(mutex_);  // of the last task
   uint64_t asked_ GUARDED_BY(mutex_) = 0, begun_ GUARDED_BY(mutex_) = 0, answered_ GUARDED_BY(mutex_) = 0;
   std::shared_ptr<const schema::Store> store_ GUARDED_BY(mutex_);

@@ -351,6 +351,8 @@ void link_that_may_only_describe_the_schemas_copies_the_records(Site& site) {
     return outcome.output + outcome.errors;
   };
   EVENTUALLY(has(health(), "grant its user READ"));
+  region.tool("acl add User:ANONYMOUS -o read -t _schemas");
+  EVENTUALLY(!has(health(), "grant its user READ"));
 }
 
 void link_does_not_wait_for_the_own_schemas(Site& site) {
