@@ -42,6 +42,9 @@ Result<std::vector<FileChange>> write_files(const std::filesystem::path& folder,
 Status note_authorities(const std::filesystem::path& folder, const std::filesystem::path& secrets,
                         const Description& description, const WriteOptions& options);
 
+// Returns the secrets that differ from the one that they must be a copy of. It skips missing files.
+std::map<std::string, std::string> check_copied_secrets(const std::filesystem::path& folder,
+                                                        const Description& description);
 // Returns what is wrong with each secret that is missing or would not work, by its path.
 std::map<std::string, std::string> check_secrets(const std::filesystem::path& folder,
                                                  const Description& description, int64_t now_ms);

@@ -169,6 +169,21 @@ std::string certificate_fault(const fs::path& folder, const Cluster& server, con
 
 }  // namespace
 
+std::map<std::string, std::string> check_copied_secrets(const fs::path& folder,
+                                                        const Description& description) {
+  std::map<std::string, std::string> faults;
+  for (const Cluster& cluster : description.clusters) {
+    for (const Secret& secret : cluster.secrets) {
+      if (secret.copy_of.empty()) continue;
+      const std::string copy = content_of(folder / secret.path).value_or(""),
+                        original = content_of(folder / secret.copy_of).value_or("");
+      if (!copy.empty() && !original.empty() && copy != original)
+        faults.emplace(secret.path, fmt::format("this secret must be the same as {}", secret.copy_of));
+    }
+  }
+  return faults;
+}
+
 std::map<std::string, std::string> check_secrets(const fs::path& folder, const Description& description,
                                                  int64_t now_ms) {
   std::map<std::string, std::string> faults;

@@ -6,6 +6,7 @@
 #include "tributary/base/time_text.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/wait_notes.h"
+#include "tributary/platform/folders.h"
 
 namespace tributary::cli {
 namespace {
@@ -112,19 +113,28 @@ void show_platform(Output& out, const std::vector<ClusterState>& states, bool is
   if (!warnings.empty()) out.print("\n" + warnings);
 }
 
+// Each cluster can match its own secrets although a rotation has changed only one of two copies.
+void report_copied_secrets(Report& report, const platform::Description& description,
+                           const PlatformStatusOptions& options) {
+  if (options.secrets.empty()) return;
+  for (const auto& [path, fault] : platform::check_copied_secrets(options.secrets, description))
+    options.strict ? report.failure(path, fault) : report.warn_last(fmt::format("{}: {}", path, fault));
+}
+
 }  // namespace
 
 Status platform_status(Session& session, const PlatformStatusOptions& options) {
   TRIBUTARY_ASSIGN(const auto wait, parse_duration(options.wait.empty() ? "0s" : options.wait));
   TRIBUTARY_ASSIGN(const auto description, read_description(session, options));
   TRIBUTARY_ASSIGN(const auto logins, platform_logins(session, description, options.secrets));
+  report_copied_secrets(session.report, description, options);
   const Deadline end = std::chrono::steady_clock::now() + wait;
   for (WaitNotes notes(session.report);;) {
     const auto states = read_platform(session.options, description, logins);
     if (Interrupt::signal() != 0) return fail(Errc::kCancelled, "interrupted");
     const auto faults = platform_faults(states, options.strict);
     if (faults.empty() || !Cluster::pause(end)) {
-      show_platform(session.out, states, faults.empty());
+      show_platform(session.out, states, faults.empty() && !session.report.failed());
       for (const auto& [subject, fault] : faults) session.report.failure(subject, fault);
       return {};
     }
