@@ -115,6 +115,28 @@ TEST(AvroSchema, SaysWhyItCannotReadAnother) {
   EXPECT_THAT(reasons_of(record_of("A", ""), record_of("B", "")), ElementsAre(HasSubstr("no alias")));
 }
 
+TEST(AvroSchema, CannotReadNumbersInAnotherUnit) {
+  const auto decimal = [](int precision, int scale, std::string_view type = "'bytes'") {
+    return fmt::format("{{'type':{},'logicalType':'decimal','precision':{},'scale':{}}}", type, precision,
+                       scale);
+  };
+  const auto time = [](std::string_view name, std::string_view type = "long") {
+    return fmt::format("{{'type':'{}','logicalType':'{}'}}", type, name);
+  };
+  EXPECT_THAT(reasons_of(decimal(9, 4), decimal(9, 2)),
+              ElementsAre("/: the writer's decimal with scale 2 would be misread as decimal with scale 4"));
+  const std::string fixed = "'fixed','name':'F','size':8";
+  EXPECT_THAT(reasons_of(decimal(9, 0, fixed), decimal(9, 2, fixed)), ElementsAre(HasSubstr("misread")));
+  EXPECT_THAT(reasons_of("['null','double'," + time("timestamp-micros") + "]", time("timestamp-millis")),
+              ElementsAre("/: the writer's timestamp-millis would be misread as timestamp-micros"));
+  EXPECT_THAT(reasons_of("['null'," + time("timestamp-millis") + "]", time("date", "int")),
+              ElementsAre("/: the writer's date would be misread as timestamp-millis"));
+  EXPECT_THAT(reasons_of(decimal(12, 2), decimal(9, 2)), IsEmpty());
+  EXPECT_THAT(reasons_of(time("local-timestamp-millis"), time("timestamp-millis")), IsEmpty());
+  EXPECT_THAT(reasons_of(time("timestamp-millis"), "'long'"), IsEmpty());
+  EXPECT_THAT(reasons_of("'bytes'", decimal(9, 2)), IsEmpty());
+}
+
 TEST(AvroSchema, ComparesEachPairOfTypesOnce) {
   const auto doubling = [](std::string text) {
     text = record_of("R0", "{'name':'a','type':" + text + "}");

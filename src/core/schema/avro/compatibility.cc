@@ -33,6 +33,25 @@ bool is_promoted(Kind reader, Kind writer) {
   return writer >= Kind::kInt && writer < reader && reader <= Kind::kDouble;
 }
 
+// A reader does not convert between logical types: it takes the stored number for one in its own unit.
+bool has_other_unit(const Node& reader, const Node& writer) {
+  const auto unit = [](const Node& type) {
+    return std::pair(type.logical == Logical::kLocalTimestamp ? Logical::kTimestamp : type.logical,
+                     type.scale);
+  };
+  return reader.logical != Logical::kNone && writer.logical != Logical::kNone && unit(reader) != unit(writer);
+}
+
+std::string describe_unit(const Node& type) {
+  if (type.logical == Logical::kDecimal) return fmt::format("decimal with scale {}", type.scale);
+  return std::ranges::find(type.properties, "logicalType", &JsonTree::key)->text;
+}
+
+bool is_read_as_it_is(const Node& reader, const Node& writer) {
+  const bool is_same_primitive = reader.kind == writer.kind && reader.kind <= Kind::kString;
+  return (is_same_primitive || is_promoted(reader.kind, writer.kind)) && !has_other_unit(reader, writer);
+}
+
 class TypeComparison {
  public:
   Result<std::vector<std::string>> run(const Node& reader, const Node& writer) {
@@ -50,8 +69,7 @@ class TypeComparison {
   // Returns null if the reader can read the writer's data.
   Pairing* compare(const Node& reader, const Node& writer) {
     if (depth_ > kDeepestComparison) steps_left_ = 0;
-    if (--steps_left_ < 0 || is_promoted(reader.kind, writer.kind)) return nullptr;
-    if (reader.kind == writer.kind && reader.kind <= Kind::kString) return nullptr;
+    if (--steps_left_ < 0 || is_read_as_it_is(reader, writer)) return nullptr;
     const auto [place, is_new] = pairs_.try_emplace({&reader, &writer});
     if (is_new) {
       steps_left_ -= kStepsOfMemory;
@@ -84,6 +102,9 @@ class TypeComparison {
       return;
     }
     if (reader.kind == Kind::kUnion) return find_branch(reader, writer, causes);
+    if (has_other_unit(reader, writer))
+      return add(causes, {"", fmt::format("the writer's {} would be misread as {}", describe_unit(writer),
+                                          describe_unit(reader))});
     if (reader.kind != writer.kind)
       return add(causes, {"", fmt::format("the writer's {} cannot be read as {}", describe(writer),
                                           describe(reader))});
@@ -116,13 +137,16 @@ class TypeComparison {
   // If no branch fits, the one that was meant for the writer's type tells why.
   void find_branch(const Node& reader, const Node& writer, Causes& causes) {
     Pairing* meant = nullptr;
+    const Node* promoted = nullptr;  // is read only if no branch has the writer's own type
     for (const Node* branch : reader.branches) {
-      if (--steps_left_ < 0 || is_promoted(branch->kind, writer.kind)) return;
+      if (--steps_left_ < 0) return;
+      if (promoted == nullptr && is_promoted(branch->kind, writer.kind)) promoted = branch;
       if (branch->kind != writer.kind || !names_match(*branch, writer)) continue;
       meant = compare(*branch, writer);
       if (meant == nullptr) return;
     }
     if (meant != nullptr) return add(causes, {"", "", meant});
+    if (promoted != nullptr) return descend("", *promoted, writer, causes);
     add(causes, {"", fmt::format("the reader's union {} has no branch for the writer's {}", describe(reader),
                                  describe(writer))});
   }

@@ -1,5 +1,5 @@
 // Decides whether data of one Avro schema can be read with another, as SchemaCompatibility of Apache Avro's
-// Java library does.
+// Java library does. Unlike that library, it also compares the units of logical types.
 #pragma once
 #include "types.h"
 
