@@ -77,8 +77,20 @@ public class AvroAnswers {
     }
   }
 
+  // The manual's rule: records with the same field names look alike as JSON, and so do a record and a map.
+  static boolean lookAlike(Schema a, Schema b) {
+    var kinds = EnumSet.of(a.getType(), b.getType());
+    if (kinds.equals(EnumSet.of(Schema.Type.RECORD, Schema.Type.MAP))) return true;
+    return a != b && kinds.equals(EnumSet.of(Schema.Type.RECORD)) && a.getFields().size() == b.getFields().size()
+        && a.getFields().stream().allMatch(field -> b.getField(field.name()) != null);
+  }
+
   static Object plain(Schema schema, Object value) {
-    if (schema.isUnion()) return plain(schema.getTypes().get(GenericData.get().resolveUnion(schema, value)), value);
+    if (schema.isUnion()) {
+      Schema branch = schema.getTypes().get(GenericData.get().resolveUnion(schema, value));
+      boolean isNamed = schema.getTypes().stream().anyMatch(other -> lookAlike(branch, other));
+      return isNamed ? Map.of(branch.getFullName(), plain(branch, value)) : plain(branch, value);
+    }
     Map<String, Object> members = new LinkedHashMap<>();
     if (value instanceof GenericRecord record) {
       for (Schema.Field field : schema.getFields()) members.put(field.name(), plain(field.schema(), record.get(field.pos())));
