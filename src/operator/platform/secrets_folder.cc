@@ -133,6 +133,15 @@ Status check_not_moved(const fs::path& folder, const Description& description, c
                   (folder / replaced(description.secrets_folder, "{cluster}", other)).string()));
 }
 
+// Empty if the secret is no copy, or if one of the two is missing.
+std::string copy_fault(const fs::path& folder, const Secret& secret) {
+  if (secret.copy_of.empty()) return {};
+  const std::string copy = content_of(folder / secret.path).value_or(""),
+                    original = content_of(folder / secret.copy_of).value_or("");
+  if (copy.empty() || original.empty() || copy == original) return {};
+  return fmt::format("this secret must be the same as {}; delete the wrong one", secret.copy_of);
+}
+
 // Orchestrators pass a password on as it is, with a line end if it has one.
 std::string secret_fault(const fs::path& folder, const Secret& secret) {
   static const RE2 password_form(R"([^\s"\\\x00\x{feff}]+)");
@@ -143,8 +152,7 @@ std::string secret_fault(const fs::path& folder, const Secret& secret) {
   if (secret.kind != Secret::Kind::kPassword || secret.is_foreign) return {};
   if (!RE2::FullMatch(*text, password_form))
     return "a password must be UTF-8 without spaces, newlines, \" or \\; write it with printf %s";
-  if (secret.copy_of.empty() || content_of(folder / secret.copy_of).value_or("") == *text) return {};
-  return fmt::format("this secret must be the same as {}; delete the wrong one", secret.copy_of);
+  return copy_fault(folder, secret);
 }
 
 // Says why the brokers of `client` would refuse those of `server`.
@@ -174,11 +182,8 @@ std::map<std::string, std::string> check_copied_secrets(const fs::path& folder,
   std::map<std::string, std::string> faults;
   for (const Cluster& cluster : description.clusters) {
     for (const Secret& secret : cluster.secrets) {
-      if (secret.copy_of.empty()) continue;
-      const std::string copy = content_of(folder / secret.path).value_or(""),
-                        original = content_of(folder / secret.copy_of).value_or("");
-      if (!copy.empty() && !original.empty() && copy != original)
-        faults.emplace(secret.path, fmt::format("this secret must be the same as {}", secret.copy_of));
+      if (std::string fault = copy_fault(folder, secret); !fault.empty())
+        faults.emplace(secret.path, std::move(fault));
     }
   }
   return faults;
