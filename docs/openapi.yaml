@@ -2047,7 +2047,7 @@ components:
       allOf: [{$ref: '#/components/schemas/MirrorChoice'}]
       type: object
       properties:
-        force: {type: boolean, description: Also deletes the records that were trimmed from the promoted copy.}
+        force: {type: boolean, description: Continues even if records may have been trimmed from the promoted copy.}
     MirrorState:
       type: object
       required: [topic, state]

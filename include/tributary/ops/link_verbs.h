@@ -85,7 +85,7 @@ struct LinkFailbackOptions {
   std::string name;
   std::vector<std::string> topics;  // if empty, all topics that can return
   bool dry_run = false;
-  bool force = false;  // even if that deletes records which were trimmed from the promoted copy
+  bool force = false;  // even if that may delete records which were trimmed from the promoted copy
 };
 // The offsets from `common` to `end`, which only this cluster has.
 struct FailbackCut {

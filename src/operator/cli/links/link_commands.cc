@@ -119,7 +119,7 @@ void add_link_commands(CLI::App& program, Session& session) {
   back.add_flag("-d,--dry,--dry-run", failback.dry_run,
                 "Only show which records would be removed from this cluster");
   back.add_flag("--force", failback.force,
-                "Also delete the records that were trimmed from the promoted copy");
+                "Continue although records were, or may have been, trimmed from the promoted copy");
   CLI::App& again = *link.add_subcommand(
       "rewind", "Copy source records again from an earlier position (aggregation flows only)");
   LinkRewindOptions& rewind = bind(again, session, link_rewind, print_rewind);

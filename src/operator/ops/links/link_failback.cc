@@ -94,26 +94,38 @@ std::string describe_trims(const std::string& topic, const Trims& trims) {
   return text;
 }
 
+struct TrimRisk {
+  std::string loss, remedy;
+};
+
 // A mirror follows the trims of its source, including those that were only meant to free the copy's disks.
+std::optional<TrimRisk> risk_of_trims(const LinkReturn& offer, const std::vector<FailbackCut>& cuts) {
+  if (!offer.trimmed_age_ms)
+    return TrimRisk{
+        fmt::format("cannot determine whether the copy of {} was trimmed in the other cluster; if "
+                    "so, the failback deletes the same records here",
+                    offer.topic),
+        "Repeat the command when all partitions of the copy have a leader, or compare the start "
+        "offsets with 'tributary topic describe' and use --force"};
+  const Trims trims = count_trims(offer, cuts);
+  if (trims.deleted == 0 && trims.missing == 0) return std::nullopt;
+  return TrimRisk{
+      describe_trims(offer.topic, trims),
+      fmt::format("Save this cluster's records with 'tributary replay {} --into TOPIC', and accept "
+                  "the loss with --force",
+                  offer.topic)};
+}
+
 Status check_trims(Session& session, const LinkReturn& offer, const std::vector<FailbackCut>& cuts,
                    const LinkFailbackOptions& options) {
-  if (!offer.trimmed_age_ms)
-    session.report.warn_last(fmt::format(
-        "cannot determine whether the copy of {} was trimmed in the other cluster; if so, the failback "
-        "deletes the same records here. Compare the start offsets with 'tributary topic describe'",
-        offer.topic));
-  const Trims trims = count_trims(offer, cuts);
-  if (trims.deleted == 0 && trims.missing == 0) return {};
-  const std::string loss = describe_trims(offer.topic, trims);
+  const auto risk = risk_of_trims(offer, cuts);
+  if (!risk) return {};
   if (options.force || options.dry_run) {
-    session.report.warn_last(options.force ? loss : loss + ". The failback requires --force");
+    session.report.warn_last(options.force ? risk->loss : risk->loss + ". The failback requires --force");
     return {};
   }
   session.report.offer_force();
-  return fail(Errc::kDenied,
-              fmt::format("{}. Nothing was changed. Save this cluster's records with 'tributary replay {} "
-                          "--into TOPIC', and accept the loss with --force",
-                          loss, offer.topic));
+  return fail(Errc::kDenied, fmt::format("{}. Nothing was changed. {}", risk->loss, risk->remedy));
 }
 
 Result<Offset> offset_in(const OffsetList& list, const PartitionId& id, std::string_view which) {

@@ -503,6 +503,27 @@ void failback_of_a_copy_that_was_trimmed_after_the_common_end(Site& site) {
   EVENTUALLY(says(eu.attempt("link failback central"), 1, {"7 records after COMMON-END", "lost: gap"}));
 }
 
+void failback_cannot_read_the_trims(Site& site) {
+  Owing platform(site);
+  platform.begin();
+  const Operator &eu = platform.eu, &centre = platform.centre;
+  eu.produce("orders", Range{0, 10});
+  centre.expect_records("eu.orders", Range{0, 10});
+  centre.tool("link promote eu");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(eu.attempt("link failback central --dry-run"));
+  centre.tool("topic trim-prefix eu.orders -o 4 --no-confirm");
+  site.kill(Platform::nodes("central"));
+  EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {"cannot determine", "requires --force"}));
+  EXPECT(says(eu.attempt("link failback central"), 1, {"cannot determine", "Nothing was changed"}));
+  platform.start("central");
+  EVENTUALLY(says(eu.attempt("link failback central"), 1, {"up to 4 records"}));
+  eu.expect_records("orders", Range{0, 10});
+  site.kill(Platform::nodes("central"));
+  EXPECT(says(eu.attempt("link failback central --force"), 0, {"cannot determine"}));
+}
+
 void failback_of_a_topic_that_was_trimmed_here(Site& site) {
   Owing platform(site);
   platform.begin();
@@ -579,6 +600,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(promotion_names_a_group_with_members_here),
                                        SCENARIO(records_are_replayed_during_a_move),
                                        SCENARIO(failback_of_a_trimmed_copy),
+                                       SCENARIO(failback_cannot_read_the_trims),
                                        SCENARIO(failback_of_a_topic_that_was_trimmed_here),
                                        SCENARIO(failback_of_a_copy_that_was_trimmed_after_the_common_end),
                                        SCENARIO(files_of_a_late_hour_are_lost),
