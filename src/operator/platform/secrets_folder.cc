@@ -139,7 +139,9 @@ std::string copy_fault(const fs::path& folder, const Secret& secret) {
   const std::string copy = content_of(folder / secret.path).value_or(""),
                     original = content_of(folder / secret.copy_of).value_or("");
   if (copy.empty() || original.empty() || copy == original) return {};
-  return fmt::format("this secret must be the same as {}; delete the wrong one", secret.copy_of);
+  return fmt::format(
+      "this secret must be the same as {}; delete the wrong one, and run 'tributary platform secrets'",
+      secret.copy_of);
 }
 
 // Orchestrators pass a password on as it is, with a line end if it has one.

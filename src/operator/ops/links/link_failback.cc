@@ -105,8 +105,9 @@ std::optional<TrimRisk> risk_of_trims(const LinkReturn& offer, const std::vector
         fmt::format("cannot determine whether the copy of {} was trimmed in the other cluster; if "
                     "so, the failback deletes the same records here",
                     offer.topic),
-        "Repeat the command when all partitions of the copy have a leader, or compare the start "
-        "offsets with 'tributary topic describe' and use --force"};
+        "If that cluster is unreachable or a partition of the copy has no leader, repair that and repeat "
+        "the command. Otherwise, compare the start offsets with 'tributary topic describe' before you use "
+        "--force"};
   const Trims trims = count_trims(offer, cuts);
   if (trims.deleted == 0 && trims.missing == 0) return std::nullopt;
   return TrimRisk{
