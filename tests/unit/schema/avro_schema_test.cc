@@ -131,6 +131,12 @@ TEST(AvroSchema, CannotReadNumbersInAnotherUnit) {
               ElementsAre("/: the writer's timestamp-millis would be misread as timestamp-micros"));
   EXPECT_THAT(reasons_of("['null'," + time("timestamp-millis") + "]", time("date", "int")),
               ElementsAre("/: the writer's date would be misread as timestamp-millis"));
+  for (const std::string& unknown_or_invalid :
+       {time("big-decimal", "bytes"), decimal(9, 12), decimal(100'000, 4),
+        std::string("{'type':'bytes','logicalType':'decimal','precision':9,'scale':'4'}")})
+    EXPECT_THAT(reasons_of(unknown_or_invalid, decimal(9, 2)), ElementsAre(HasSubstr("misread")));
+  EXPECT_THAT(reasons_of(time("timestamp-micro"), time("timestamp-millis")),
+              ElementsAre(HasSubstr("misread")));
   EXPECT_THAT(reasons_of(decimal(12, 2), decimal(9, 2)), IsEmpty());
   EXPECT_THAT(reasons_of(time("local-timestamp-millis"), time("timestamp-millis")), IsEmpty());
   EXPECT_THAT(reasons_of(time("timestamp-millis"), "'long'"), IsEmpty());

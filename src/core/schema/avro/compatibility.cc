@@ -35,16 +35,7 @@ bool is_promoted(Kind reader, Kind writer) {
 
 // A reader does not convert between logical types: it takes the stored number for one in its own unit.
 bool has_other_unit(const Node& reader, const Node& writer) {
-  const auto unit = [](const Node& type) {
-    return std::pair(type.logical == Logical::kLocalTimestamp ? Logical::kTimestamp : type.logical,
-                     type.scale);
-  };
-  return reader.logical != Logical::kNone && writer.logical != Logical::kNone && unit(reader) != unit(writer);
-}
-
-std::string describe_unit(const Node& type) {
-  if (type.logical == Logical::kDecimal) return fmt::format("decimal with scale {}", type.scale);
-  return std::ranges::find(type.properties, "logicalType", &JsonTree::key)->text;
+  return !reader.unit.empty() && !writer.unit.empty() && reader.unit != writer.unit;
 }
 
 bool is_read_as_it_is(const Node& reader, const Node& writer) {
@@ -103,8 +94,8 @@ class TypeComparison {
     }
     if (reader.kind == Kind::kUnion) return find_branch(reader, writer, causes);
     if (has_other_unit(reader, writer))
-      return add(causes, {"", fmt::format("the writer's {} would be misread as {}", describe_unit(writer),
-                                          describe_unit(reader))});
+      return add(causes,
+                 {"", fmt::format("the writer's {} would be misread as {}", writer.unit, reader.unit)});
     if (reader.kind != writer.kind)
       return add(causes, {"", fmt::format("the writer's {} cannot be read as {}", describe(writer),
                                           describe(reader))});

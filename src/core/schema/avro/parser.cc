@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <cstring>
 #include <set>
 
 #include "defaults.h"
@@ -61,6 +62,13 @@ int32_t count_of(const JsonTree* json) {
   return is_integer ? std::max(-1, parse_number<int32_t>(json->text).value_or(-1)) : -1;
 }
 
+// Other libraries know more logical types, and accept more. A local timestamp counts like a timestamp.
+std::string unit_of(std::string_view logical_type, const JsonTree* scale) {
+  if (logical_type == "decimal") return fmt::format("decimal with scale {:.20}", scale ? scale->text : "0");
+  if (logical_type.starts_with("local-timestamp-")) logical_type.remove_prefix(std::strlen("local-"));
+  return fmt::format("{:.100}", logical_type);
+}
+
 // Some readers refuse a file for a logical type that is known and invalid. And the bytes of a big-decimal
 // have a structure that JSON values would not follow.
 void take_logical_type(const JsonTree& json, Origin origin, Node& node) {
@@ -68,6 +76,7 @@ void take_logical_type(const JsonTree& json, Origin origin, Node& node) {
   const std::string name = found != nullptr ? *found : "";
   formats::ValueSchema::Type type{.kind = node.kind, .size = node.size};
   const JsonTree* scale = json.find("scale");
+  node.unit = unit_of(name, scale);
   const bool is_valid =
       formats::set_logical_type(name, count_of(json.find("precision")), scale ? count_of(scale) : 0, type);
   if (origin != Origin::kFile && (type.precision > kMostDecimalDigits || node.size > kLongestDecimal)) return;

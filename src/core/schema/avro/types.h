@@ -43,6 +43,7 @@ struct Node {
   int32_t size = 0;  // as in formats::ValueSchema::Type
   int32_t precision = 0;
   int32_t scale = 0;
+  std::string unit;                   // the logical type that it declares, even if that is unknown or invalid
   const Node* items = nullptr;        // of an array or a map
   std::vector<const Node*> branches;  // of a union
   std::vector<bool> is_wrapped;       // by branch: JSON names it, as it looks like another
