@@ -16,6 +16,12 @@ struct Promotion {
   bool operator==(const Promotion&) const = default;
 };
 
+// If two clusters have registered versions independently, each adds those of the other after its own. Returns
+// the latest of `source` if that has made an earlier one of them the latest of `here`, and else null. It must
+// then be added once more.
+VersionPtr find_overtaken_latest(const std::map<int32_t, VersionPtr>& here,
+                                 const std::vector<VersionPtr>& source);
+
 // Returns the next records to append, or none if the adoption is complete. A subject is left out if another
 // cluster has given one of its ids to another schema. If that is a topic's subject, the topic is left out.
 std::vector<Record> adopt(const Promotion& promotion, const Store& store);

@@ -162,6 +162,32 @@ TEST_F(SchemaIdentity, TheSubjectOfAMirror_FollowsItsSourceWhateverItHasOfItsOwn
   EXPECT_EQ(call("GET /subjects/orders-value/versions/latest")["id"], 2);
 }
 
+// The region has registered a version that the failover did not see. After the failback, it has both.
+TEST_F(SchemaIdentity, AfterAFailback_TheMirrorHasTheLatestVersionOfItsSource) {
+  call.site.id_range = 1;
+  region.add("orders-value", record_with({"x"}));
+  call.copy_from("eu", region);
+  promote({"eu", "orders", "orders", "first"});
+  region.add("orders-value", record_with({"x", "unseen?"}));
+  const Json in_use = call.add("orders-value", record_with({"x", "y?"}));
+  region.copy_from("centre", call);
+  for (const Record& record : adopt({"centre", "orders", "orders", "first"}, *region.store))
+    ASSERT_TRUE(region.append(record));
+  ASSERT_EQ(region("GET /subjects/orders-value/versions/latest")["id"], in_use);
+  const auto expect_same_latest = [&] {
+    EXPECT_EQ(call("GET /subjects/orders-value/versions"), Json({1, 2, 3, 4}));
+    EXPECT_EQ(call("GET /subjects/orders-value/versions/latest")["id"], in_use);
+    const Json listed = call("GET /schemas?latestOnly=true&subjectPrefix=orders").at(0);
+    EXPECT_EQ(Json({listed["subject"], listed["version"], listed["id"]}), Json({"orders-value", 4, in_use}));
+  };
+  call.copy_from("eu", region);
+  call.site.origins_of = [](std::string_view) { return std::vector<Origin>{{"eu", "orders"}}; };
+  expect_same_latest();
+  promote({"eu", "orders", "orders", "second"});
+  call.compact();  // without the link
+  expect_same_latest();
+}
+
 TEST_F(SchemaIdentity, APromotedSubject_IsAdoptedBesideOtherDefaults_AndStaysDeleted) {
   call.site.origins_of = [](std::string_view) {
     return std::vector<Origin>{{"eu", "orders"}, {"", "orders"}};

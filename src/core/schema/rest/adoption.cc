@@ -25,6 +25,7 @@ class Adoption {
       if (!take_up_to(from, into, INT32_MAX)) return false;
       take_settings(from, into);
     }
+    if (is_of_topic) restore_latest(source, target);
     return true;
   }
 
@@ -122,6 +123,15 @@ class Adoption {
     return own != nullptr;
   }
 
+  void restore_latest(const std::string& source, const std::string& target) {
+    const VersionPtr latest = find_overtaken_latest(versions_of(target), subject_of(source, target).sources);
+    if (!latest) return;
+    Version again = *find_in(target, *latest, true);
+    again.number = versions_of(target).rbegin()->first + 1;
+    again.is_deleted = false;
+    write(std::move(again));
+  }
+
   VersionPtr write(Version version) {
     records.push_back(record_of(version));
     const auto written = std::make_shared<const Version>(std::move(version));
@@ -182,6 +192,16 @@ std::optional<std::vector<Record>> adopt_others(const Promotion& promotion, cons
 }
 
 }  // namespace
+
+VersionPtr find_overtaken_latest(const std::map<int32_t, VersionPtr>& here,
+                                 const std::vector<VersionPtr>& source) {
+  const std::vector<VersionPtr> theirs = rest::live_ones(source);
+  const auto last =
+      std::find_if(here.rbegin(), here.rend(), [](const auto& one) { return !one.second->is_deleted; });
+  if (last == here.rend() || here.rbegin()->first == INT32_MAX) return nullptr;
+  const bool is_theirs = std::ranges::count(theirs, last->second->id, &Version::id) > 0;
+  return is_theirs && theirs.back()->id != last->second->id ? theirs.back() : nullptr;
+}
 
 std::vector<Record> adopt(const Promotion& promotion, const Store& store) {
   if (store.adoption(promotion.name()) == promotion.token) return {};

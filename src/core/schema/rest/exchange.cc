@@ -181,14 +181,19 @@ std::vector<VersionPtr> Exchange::all_versions(const std::string& subject) const
     by_number[own->number] = own;
     own_ids.insert(own->id);
   }
-  for (const VersionPtr& theirs : store.versions(source->subject)) {
-    if (own_ids.contains(theirs->id) || by_number.try_emplace(theirs->number, theirs).second) continue;
+  const auto add_last = [&](const Version& theirs) {
     const int32_t highest = by_number.rbegin()->first;
-    if (highest == INT32_MAX) continue;
-    const auto moved = std::make_shared<Version>(*theirs);
+    if (highest == INT32_MAX) return;
+    const auto moved = std::make_shared<Version>(theirs);
     moved->number = highest + 1;
     by_number[moved->number] = moved;
+  };
+  const std::vector<VersionPtr> of_source = store.versions(source->subject);
+  for (const VersionPtr& theirs : of_source) {
+    if (!own_ids.contains(theirs->id) && !by_number.try_emplace(theirs->number, theirs).second)
+      add_last(*theirs);
   }
+  if (const VersionPtr latest = find_overtaken_latest(by_number, of_source)) add_last(*latest);
   all.clear();
   for (auto& [number, version] : by_number) all.push_back(std::move(version));
   return all;

@@ -105,18 +105,19 @@ Answer<Json> list_versions(Exchange& exchange) {
 }
 
 Answer<Json> list_schemas(Exchange& exchange) {
-  std::vector<VersionPtr> all;
-  for (const Store::Subject& subject : subjects_with_prefix(exchange, Right::kRead)) {
-    std::vector<VersionPtr> versions = exchange.store.versions(subject.name);
+  const std::vector<Store::Subject> subjects = subjects_with_prefix(exchange, Right::kRead);
+  std::vector<std::pair<std::string_view, VersionPtr>> all;  // a mirror's subject has versions of its source
+  for (const Store::Subject& subject : subjects) {
+    std::vector<VersionPtr> versions = exchange.all_versions(subject.name);
     if (!exchange.flag("deleted")) versions = live_ones(std::move(versions));
-    if (versions.empty()) continue;
-    all.insert(all.end(), exchange.flag("latestOnly") ? versions.end() - 1 : versions.begin(),
-               versions.end());
+    if (!versions.empty() && exchange.flag("latestOnly")) versions = {versions.back()};
+    for (VersionPtr& version : versions) all.emplace_back(subject.name, std::move(version));
   }
   Json shown = Json::array();
   size_t bytes = 0;
   for (auto [i, end] = exchange.page(all.size(), kMostListedSchemas); i < end; ++i) {
-    REST_ASSIGN(Json version, exchange.show_version(*all[i]));
+    REST_ASSIGN(Json version, exchange.show_version(*all[i].second));
+    version["subject"] = all[i].first;
     if ((bytes += version["schema"].get_ref<const std::string&>().size()) > kMostListedBytes)
       return refuse(kTooLarge, "These schemas have more than {} bytes; ask with limit={} and an offset",
                     kMostListedBytes, shown.size());
