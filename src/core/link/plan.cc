@@ -212,10 +212,15 @@ void Planner::leave_out(const PlannedTopic& planned) {
   plan_.returns.emplace(into, fail(Errc::kInvalidArgument,
                                    "it is still a mirror in the source cluster; promote it there first"));
   const MirrorTopic* record = here_.mirrors.find(into);
-  if (record != nullptr && record->link == link_.name && is_copied(record->state))
-    refuse(into,
-           "the source topic is itself a copy of this cluster's topic; run 'tributary link failover' in the "
-           "cluster that has the newer records");
+  if (record == nullptr || record->link != link_.name || !is_copied(record->state)) return;
+  const auto& copy = planned.there.mirror;
+  refuse(into,
+         copy && copy->cluster_id == here_.cluster_id && copy->topic != into
+             ? fmt::format("the source topic is now a copy of this cluster's topic {}; delete this mirror "
+                           "when you no longer need its records",
+                           copy->topic)
+             : "the source topic is itself a copy of this cluster's topic; run 'tributary link "
+               "failover' in the cluster that has the newer records");
 }
 
 // The most likely reason is a mistake in a pattern.

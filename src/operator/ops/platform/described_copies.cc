@@ -18,7 +18,7 @@ bool is_way_back(const std::string& topic, const std::string& into, const LinkEn
   const link::MirrorTopic* copy = source.mirrors.find(topic);
   const std::string& here = target.metadata.cluster_id;
   return copy != nullptr && (copy->cluster_id == here || std::ranges::count(copy->origins, here) != 0) &&
-         target.mirrors.find(into) == nullptr &&
+         (target.mirrors.find(into) == nullptr || target.metadata.find(into) == nullptr) &&
          std::ranges::count(source.described.topics, topic, &platform::Declaration::name) == 0;
 }
 

@@ -151,6 +151,26 @@ void centre_stands_in_and_gives_back(Site& site) {
   expect_no_difference(platform);
 }
 
+// The link back takes the new topic for one of the centre's own, and mirrors it.
+void promoted_copy_is_deleted_and_created_again(Site& site) {
+  Platform platform(site);
+  platform.description["links"].push_back(Json::parse(
+      R"({"from": "central", "to": "eu", "flows": [{"topics": "{cluster}.orders", "into": "{link}.{topic}"}]})"));
+  platform.begin();
+  const Operator region = platform.at("eu"), centre = platform.at("central");
+  centre.tool("link failover eu");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  centre.tool("topic delete eu.orders");
+  EVENTUALLY(centre.attempt("topic create eu.orders -p 1"));
+  EVENTUALLY(region.attempt("topic describe central.eu.orders"));
+  centre.tool("topic delete eu.orders");
+  centre.tool("link delete eu");
+  EVENTUALLY(platform.run("apply").code == 0);
+  expect_fault(platform, "delete this mirror");
+  region.tool("topic delete central.eu.orders");
+  expect_no_difference(platform);
+}
+
 // By the steps of docs/deploy/platform.md.
 void region_is_renamed_and_removed(Site& site) {
   Platform platform(site);
@@ -182,6 +202,7 @@ const Subject kSubject("platform-differences",
                         SCENARIO(resumed_link_keeps_what_was_altered), SCENARIO(apply_comes_before_the_files),
                         SCENARIO(apply_leaves_another_cluster_alone), SCENARIO(brokers_differ),
                         SCENARIO(promoted_mirror_is_a_fault), SCENARIO(centre_stands_in_and_gives_back),
+                        SCENARIO(promoted_copy_is_deleted_and_created_again),
                         SCENARIO(region_is_renamed_and_removed)});
 
 }  // namespace
