@@ -2059,12 +2059,15 @@ components:
     Cut:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
-      required: [common_end, end, cut_offsets, cut_records]
+      required: [common_end, end, cut_offsets, cut_records, trimmed_offsets]
       properties:
         common_end: {type: integer}
         end: {type: integer}
         cut_offsets: {type: integer}
         cut_records: {type: [integer, 'null'], description: The number of records to truncate. Only a dry run counts them.}
+        trimmed_offsets:
+          type: [integer, 'null']
+          description: The number of offsets that are deleted from the start, because the other cluster has trimmed them. Null if unknown.
     Rewind:
       type: object
       required: [flow, to]

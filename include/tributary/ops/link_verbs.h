@@ -94,6 +94,11 @@ struct FailbackCut {
   int32_t leader = -1;
   Offset start = 0, common = 0, end = 0;
   std::optional<int64_t> records;  // only a dry run counts them
+  // The other cluster has trimmed its copy up to this offset. Missing if that is unknown.
+  std::optional<Offset> trimmed_until = {};
+
+  // Of the offsets before `common`, those that this cluster still has and the other one has trimmed.
+  std::optional<int64_t> trimmed_offsets() const;
 };
 Json to_json(const FailbackCut& cut);
 // Turns topics back into mirrors of the copies that the link's source has promoted. This deletes records that

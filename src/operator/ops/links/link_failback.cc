@@ -4,6 +4,7 @@
 #include <set>
 
 #include "common/wording.h"
+#include "links/diverged_subjects.h"
 #include "links/link_effects.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/ops/batches.h"
@@ -16,6 +17,13 @@
 namespace tributary::ops {
 namespace {
 
+// A link that has not reached its source knows nothing of the topics there.
+std::string doubt_about(const LinkStatus& link) {
+  if (link.state == "running" || link.state == "degraded") return {};
+  return fmt::format(", as far as is known. The link is {}{}{}", link.state, link.reason.empty() ? "" : ": ",
+                     link.reason);
+}
+
 Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
                                        const LinkFailbackOptions& options) {
   std::vector<LinkReturn> chosen;
@@ -27,8 +35,9 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
     if (offer == link.returns.end() && std::ranges::any_of(link.partitions, is_mirrored))
       return fail(Errc::kNotFound, fmt::format("{} is already a mirror of link {}", topic, link.name));
     if (offer == link.returns.end())
-      return fail(Errc::kNotFound, fmt::format("{} was not copied from this cluster by the source of link {}",
-                                               topic, link.name));
+      return fail(Errc::kNotFound,
+                  fmt::format("{} was not copied from this cluster by the source of link {}{}", topic,
+                              link.name, doubt_about(link)));
     if (offer->record.text.empty())
       return fail(Errc::kInvalidArgument,
                   fmt::format("{} cannot become a mirror again: {}", topic, offer->reason));
@@ -43,8 +52,8 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
     }
   }
   if (chosen.empty())
-    return fail(Errc::kNotFound,
-                fmt::format("link {} has no topic that can become a mirror again", link.name));
+    return fail(Errc::kNotFound, fmt::format("link {} has no topic that can become a mirror again{}",
+                                             link.name, doubt_about(link)));
   return chosen;
 }
 
@@ -73,10 +82,9 @@ struct Trims {
 Trims count_trims(const LinkReturn& offer, const std::vector<FailbackCut>& cuts) {
   Trims trims;
   for (const FailbackCut& cut : cuts) {
-    if (cut.topic != offer.topic || !offer.trimmed || cut.partition >= std::ssize(*offer.trimmed)) continue;
-    const Offset until = (*offer.trimmed)[static_cast<size_t>(cut.partition)];
-    trims.deleted += std::max<Offset>(std::min(until, cut.common) - cut.start, 0);
-    trims.missing += std::max<Offset>(until - cut.common, 0);
+    if (cut.topic != offer.topic || !cut.trimmed_until) continue;
+    trims.deleted += *cut.trimmed_offsets();
+    trims.missing += std::max<Offset>(*cut.trimmed_until - cut.common, 0);
   }
   return trims;
 }
@@ -136,6 +144,11 @@ Result<Offset> offset_in(const OffsetList& list, const PartitionId& id, std::str
               fmt::format("{} partition {}: the {} offset is unknown", id.first, id.second, which));
 }
 
+std::optional<Offset> trim_of(const LinkReturn& offer, size_t partition) {
+  if (!offer.trimmed || !offer.trimmed_age_ms) return std::nullopt;
+  return partition < offer.trimmed->size() ? (*offer.trimmed)[partition] : 0;
+}
+
 Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
   std::vector<std::string> names(returns.size());
   std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
@@ -158,7 +171,8 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
                       start,
                       std::min(i < common.size() ? common[i] : 0, until),
                       until,
-                      {}});
+                      {},
+                      trim_of(offer, static_cast<size_t>(partition.index))});
     }
   }
   return cuts;
@@ -231,9 +245,19 @@ void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cut
 
 }  // namespace
 
+std::optional<int64_t> FailbackCut::trimmed_offsets() const {
+  if (!trimmed_until) return std::nullopt;
+  return std::max<Offset>(std::min(*trimmed_until, common) - start, 0);
+}
+
 Json to_json(const FailbackCut& cut) {
-  return {{"topic", cut.topic}, {"partition", cut.partition},          {"common_end", cut.common},
-          {"end", cut.end},     {"cut_offsets", cut.end - cut.common}, {"cut_records", or_null(cut.records)}};
+  return {{"topic", cut.topic},
+          {"partition", cut.partition},
+          {"common_end", cut.common},
+          {"end", cut.end},
+          {"cut_offsets", cut.end - cut.common},
+          {"cut_records", or_null(cut.records)},
+          {"trimmed_offsets", or_null(cut.trimmed_offsets())}};
 }
 
 Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
@@ -247,6 +271,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   std::vector<std::string> topics(returns.size());
   std::ranges::transform(returns, topics.begin(), &LinkReturn::topic);
   note_uncopied_groups(session, link, topics);
+  note_diverged_subjects(session, link, returns);
   if (options.dry_run) {
     for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
     return cuts;

@@ -480,6 +480,7 @@ void failback_of_a_trimmed_copy(Site& site) {
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   eu.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"up to 4 records"}));
+  EXPECT(eu.json("link failback central --dry-run").at(0).at("trimmed_offsets") == 4);
   EXPECT(says(eu.attempt("link failback central"), 1, {"up to 4 records", "Nothing was changed"}));
   eu.expect_records("orders", Range{0, 10});
   eu.tool("topic trim-prefix orders -o 4 --no-confirm");
@@ -517,6 +518,9 @@ void failback_cannot_read_the_trims(Site& site) {
   site.kill(Platform::nodes("central"));
   EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {"cannot determine", "requires --force"}));
   EXPECT(says(eu.attempt("link failback central"), 1, {"cannot determine", "Nothing was changed"}));
+  EXPECT(eu.json("link failback central --dry-run").at(0).at("trimmed_offsets").is_null());
+  platform.deploy_unhealthy("eu");
+  EVENTUALLY(says(eu.attempt("link failback central"), 1, {"no topic that can", "link is unreachable"}));
   platform.start("central");
   EVENTUALLY(says(eu.attempt("link failback central"), 1, {"up to 4 records"}));
   eu.expect_records("orders", Range{0, 10});

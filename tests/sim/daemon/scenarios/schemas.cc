@@ -331,6 +331,24 @@ void subjects_follow_a_failover_and_back(Site& site) {
   EXPECT(call_registry(site, 1, "GET", "/subjects/bids-value/versions/2").at("id") == second);
 }
 
+void failback_reports_versions_that_were_never_compared(Site& site) {
+  Platform platform(site);
+  begin(platform);
+  const Operator region = platform.at("eu"), centre = platform.at("central");
+  const int first = register_schema(site, 1, "orders-value", 1);
+  EVENTUALLY(number_of_schema(site, 4, first) == 1);
+  centre.tool("link failover eu");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  const int in_centre = register_schema(site, 4, "eu.orders-value", 2);
+  region.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(number_of_schema(site, 1, in_centre) == 2 && region.attempt("link failback central --dry-run"));
+  EXPECT(!has(region.attempt("link failback central --dry-run").errors, "orders-value"));
+  const int in_region = register_schema(site, 1, "orders-value", 3);
+  EXPECT(says(region.attempt("link failback central"), 0,
+              {"both clusters have new versions of orders-value", fmt::format("ID {} here", in_region),
+               fmt::format("ID {} in the other", in_centre)}));
+}
+
 void link_that_may_only_describe_the_schemas_copies_the_records(Site& site) {
   site[7].settings.insert(
       {{"schema.registry.listen", ""},
@@ -408,6 +426,7 @@ const Subject kSubject("schemas", {SCENARIO(writers_on_all_brokers_with_kills),
                                    SCENARIO(restored_topic_owns_its_subject),
                                    SCENARIO(replay_compares_keys_by_their_schema),
                                    SCENARIO(subjects_follow_a_failover_and_back),
+                                   SCENARIO(failback_reports_versions_that_were_never_compared),
                                    SCENARIO(link_does_not_wait_for_the_own_schemas),
                                    SCENARIO(recovered_region_gives_no_id_twice)});
 
