@@ -44,6 +44,8 @@ struct Version {
   Offset since = 0;            // in its topic
   Guid digest = {};            // of the definition
   bool is_normalized = false;  // by this registry; others may sort a text without being asked to
+  // A mirror's subject lists the versions of its source. If it has given this one another number, its name.
+  std::string renumbered_by = {};
 
   std::string subject_of(const Reference& reference) const;
 };

@@ -176,9 +176,10 @@ TEST_F(SchemaIdentity, AfterAFailback_TheMirrorHasTheLatestVersionOfItsSource) {
   ASSERT_EQ(region("GET /subjects/orders-value/versions/latest")["id"], in_use);
   const auto expect_same_latest = [&] {
     EXPECT_EQ(call("GET /subjects/orders-value/versions"), Json({1, 2, 3, 4}));
-    EXPECT_EQ(call("GET /subjects/orders-value/versions/latest")["id"], in_use);
-    const Json listed = call("GET /schemas?latestOnly=true&subjectPrefix=orders").at(0);
-    EXPECT_EQ(Json({listed["subject"], listed["version"], listed["id"]}), Json({"orders-value", 4, in_use}));
+    for (const Json& latest : {call("GET /subjects/orders-value/versions/latest"),
+                               call("GET /schemas?latestOnly=true&subjectPrefix=orders").at(0)})
+      EXPECT_EQ(Json({latest["subject"], latest["version"], latest["id"]}),
+                Json({"orders-value", 4, in_use}));
   };
   call.copy_from("eu", region);
   call.site.origins_of = [](std::string_view) { return std::vector<Origin>{{"eu", "orders"}}; };

@@ -186,6 +186,7 @@ std::vector<VersionPtr> Exchange::all_versions(const std::string& subject) const
     if (highest == INT32_MAX) return;
     const auto moved = std::make_shared<Version>(theirs);
     moved->number = highest + 1;
+    moved->renumbered_by = subject;
     by_number[moved->number] = moved;
   };
   const std::vector<VersionPtr> of_source = store.versions(source->subject);
@@ -265,7 +266,8 @@ Answer<Json> Exchange::show_schema(const Version& version) const {
 
 Answer<Json> Exchange::show_version(const Version& version) const {
   REST_ASSIGN(const Json schema, show_schema(version));
-  Json json{{"subject", version.subject}, {"version", version.number}, {"id", version.id}};
+  const std::string& subject = version.renumbered_by.empty() ? version.subject : version.renumbered_by;
+  Json json{{"subject", subject}, {"version", version.number}, {"id", version.id}};
   json.update(schema);
   if (version.is_deleted) json["deleted"] = true;
   return json;
