@@ -201,13 +201,14 @@ void Planner::warn_of_displaced_flows(const ChosenTopic& chosen) {
 void Planner::leave_out(const PlannedTopic& planned) {
   const std::string& into = planned.into;
   if (!here_.image.find_topic(into)) return;
-  if (link_.flows[planned.flow].mode == FlowMode::kGather && account_of(planned) != nullptr) {
+  if (link_.flows[planned.flow].mode == FlowMode::kGather) {
+    if (account_of(planned) == nullptr) return;
     const std::string why = fmt::format(
         "its source {0} is failing back; copying continues after you run 'tributary link promote {1} --topic "
         "{0}' there",
         planned.topic, planned.there.mirror->link);
     wait_for(into, why);
-    refuse(into, why);
+    return refuse(into, why);
   }
   plan_.returns.emplace(into, fail(Errc::kInvalidArgument,
                                    "it is still a mirror in the source cluster; promote it there first"));

@@ -465,6 +465,8 @@ void records_are_replayed_during_a_move(Site& site) {
   eu.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(eu.attempt("link failback central"));
   eu.expect_records("orders", Range{0, 10});
+  EVENTUALLY(has(centre.attempt("link failback eu").errors, "eu.orders is unchanged"));
+  EXPECT(!has(centre.attempt("link failback eu").errors, "all is unchanged"));
   EVENTUALLY(eu.attempt("link promote central"));
   centre.expect_records("all", Range{0, 10});
 }
