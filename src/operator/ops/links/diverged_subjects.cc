@@ -8,40 +8,65 @@
 #include "tributary/http/uri.h"
 #include "tributary/link/definition.h"
 #include "tributary/link/mirror_topic.h"
+#include "tributary/schema/choice.h"
 #include "tributary/schema/framing.h"
 #include "tributary/schema/names.h"
 
 namespace tributary::ops {
 namespace {
 
-// Returns the ids of the subject's live versions, the oldest first.
-Result<std::vector<int32_t>> ask_ids(Session& session, const std::string& subject) {
-  std::vector<int32_t> ids;
-  for (size_t offset = 0;;) {
-    const std::string target =
-        fmt::format("/schemas?subjectPrefix={}&offset={}&limit=20", http::encode_component(subject), offset);
+using Versions = std::vector<SchemaVersion>;
+
+// Returns the subject's live versions, the oldest first.
+Result<Versions> ask_versions(Session& session, const std::string& subject) {
+  constexpr size_t kPage = 20;
+  Versions versions;
+  for (;;) {
+    const std::string target = fmt::format("/schemas?subjectPrefix={}&offset={}&limit={}",
+                                           http::encode_component(subject), versions.size(), kPage);
     TRIBUTARY_ASSIGN(const nlohmann::json page, ask_registry(session.registry(), {"GET", target}));
     if (!page.is_array()) return odd_answer();
-    if (page.empty()) return ids;
     for (const nlohmann::json& version : page) {
-      if (text_member(version, "subject") != subject) return ids;  // longer names come later
-      ids.push_back(number_member(version, "id"));
+      if (text_member(version, "subject") != subject) return versions;  // longer names come later
+      TRIBUTARY_ASSIGN(versions.emplace_back(), read_schema_version(version));
     }
-    offset += page.size();
+    if (page.size() < kPage) return versions;
   }
 }
 
+// Two clusters give different ids to the same schema.
+bool lacks_latest(const Versions& versions, const Versions& others) {
+  return !others.empty() && std::ranges::count(versions, others.back().text, &SchemaVersion::text) == 0;
+}
+
 Status compare_subjects(Session& session, const std::string& own, const std::string& linked) {
-  TRIBUTARY_ASSIGN(const auto ours, ask_ids(session, own));
-  TRIBUTARY_ASSIGN(const auto theirs, ask_ids(session, linked));
-  if (ours.empty() || theirs.empty() || std::ranges::count(theirs, ours.back()) > 0 ||
-      std::ranges::count(ours, theirs.back()) > 0)
-    return {};
+  TRIBUTARY_ASSIGN(const Versions ours, ask_versions(session, own));
+  TRIBUTARY_ASSIGN(const Versions theirs, ask_versions(session, linked));
+  if (!lacks_latest(ours, theirs) || !lacks_latest(theirs, ours)) return {};
   session.report.warn_last(fmt::format(
-      "both clusters have new versions of {0}, which were not checked against each other: ID {1} here, and "
-      "ID {2} in the other cluster, which becomes the latest. Consumers with one of them may misread the "
-      "records of the other. Compare them with 'tributary schema get --id ID'",
-      own, ours.back(), theirs.back()));
+      "both clusters have new versions of {}, which were not checked against each other: ID {} here, and "
+      "ID {} in the other cluster. Consumers with one of them may misread the records of the other. "
+      "Compare them with 'tributary schema get --id ID'",
+      own, ours.back().id, theirs.back().id));
+  return {};
+}
+
+// Subjects that are not named after a topic have the same name in both clusters, and any topic may use them.
+Status compare_all_subjects(Session& session, const std::string& link,
+                            const std::vector<LinkReturn>& returns) {
+  for (const LinkReturn& offer : returns) {
+    const std::string source =
+        link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).topic;
+    for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue})
+      TRIBUTARY_TRY(compare_subjects(session, schema::subject_of(offer.topic, part),
+                                     schema::linked_subject(link, schema::subject_of(source, part))));
+  }
+  TRIBUTARY_ASSIGN(const auto subjects,
+                   ask_subjects(session.registry(), schema::linked_subject(link, ""), false));
+  for (const std::string& linked : subjects) {
+    if (schema::topic_of(linked).empty())
+      TRIBUTARY_TRY(compare_subjects(session, std::string(schema::split_subject(linked).name), linked));
+  }
   return {};
 }
 
@@ -50,19 +75,9 @@ Status compare_subjects(Session& session, const std::string& own, const std::str
 void note_diverged_subjects(Session& session, const LinkStatus& link,
                             const std::vector<LinkReturn>& returns) {
   if (std::ranges::count(link.partitions, link::kSchemasFlow, &LinkPartition::flow) == 0) return;
-  for (const LinkReturn& offer : returns) {
-    const std::string source =
-        link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).topic;
-    for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue}) {
-      const Status compared =
-          compare_subjects(session, schema::subject_of(offer.topic, part),
-                           schema::linked_subject(link.name, schema::subject_of(source, part)));
-      if (!compared)
-        return session.report.warn_last(
-            "cannot determine whether both clusters have registered new schemas: " +
-            compared.error().message);
-    }
-  }
+  if (const Status compared = compare_all_subjects(session, link.name, returns); !compared)
+    session.report.warn_last("cannot determine whether both clusters have registered new schemas: " +
+                             compared.error().message);
 }
 
 }  // namespace tributary::ops

@@ -31,22 +31,6 @@ std::string indented_json(std::string_view text) {
   return out + '\n';
 }
 
-Result<std::set<std::string>> ask_subjects(Session& session, const std::string& prefix, bool deleted) {
-  http::Parameters query = {{"deleted", deleted ? "true" : "false"}};
-  if (!prefix.empty()) query.emplace_back("subjectPrefix", prefix);
-  TRIBUTARY_ASSIGN(const nlohmann::json list,
-                   ask_registry(session.registry(), {"GET", "/subjects?" + http::encode_query(query)}));
-  if (!list.is_array()) return odd_answer();
-  std::set<std::string> names;
-  for (const nlohmann::json& name : list) {
-    if (!name.is_string()) return odd_answer();
-    // Not every registry knows the parameter.
-    if (prefix.starts_with(':') || name.get_ref<const std::string&>().starts_with(prefix))
-      names.insert(name.get<std::string>());
-  }
-  return names;
-}
-
 void add_latest_versions(Session& session, const std::string& prefix, std::vector<SubjectRow>& rows) {
   const auto is_in_context = [](const SubjectRow& row) { return row.subject.starts_with(":."); };
   const std::string scope = prefix.empty() && std::ranges::any_of(rows, is_in_context) ? ":*:" : prefix;
@@ -107,8 +91,9 @@ Json to_json(const SubjectRow& row) {
 }
 
 Result<std::vector<SubjectRow>> schema_list(Session& session, const SchemaListOptions& options) {
-  TRIBUTARY_ASSIGN(const auto live, ask_subjects(session, options.prefix, false));
-  TRIBUTARY_ASSIGN(const auto all, options.deleted ? ask_subjects(session, options.prefix, true) : live);
+  TRIBUTARY_ASSIGN(const auto live, ask_subjects(session.registry(), options.prefix, false));
+  TRIBUTARY_ASSIGN(const auto all,
+                   options.deleted ? ask_subjects(session.registry(), options.prefix, true) : live);
   std::vector<SubjectRow> rows;
   rows.reserve(all.size());
   for (const std::string& name : all) rows.push_back({.subject = name, .is_deleted = !live.contains(name)});

@@ -344,6 +344,12 @@ void failback_reports_versions_that_were_never_compared(Site& site) {
   EVENTUALLY(number_of_schema(site, 1, in_centre) == 2 && region.attempt("link failback central --dry-run"));
   EXPECT(!has(region.attempt("link failback central --dry-run").errors, "orders-value"));
   const int in_region = register_schema(site, 1, "orders-value", 3);
+  for (const int node : {1, 4}) {
+    register_schema(site, node, "shop.Same", 4);
+    register_schema(site, node, "shop.Fee", 4 + node);
+  }
+  EVENTUALLY(has(region.attempt("link failback central --dry-run").errors, "new versions of shop.Fee"));
+  EXPECT(!has(region.attempt("link failback central --dry-run").errors, "shop.Same"));
   EXPECT(says(region.attempt("link failback central"), 0,
               {"both clusters have new versions of orders-value", fmt::format("ID {} here", in_region),
                fmt::format("ID {} in the other", in_centre)}));
