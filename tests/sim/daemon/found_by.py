@@ -51,7 +51,7 @@ SCENARIOS = {
     "a log that has lost records is reported as whole": "last-copy/two-of-three-logs-lack-a-segment",
     "a replica with deleted segments joins the ISR": "last-copy/both-logs-lack-a-segment",
     "a leader commits without the eligible replicas": "last-copy/leader-alone-commits-nothing",
-    "a mirror goes on behind where the source was cut": "link-positions/source-is-rolled-back",
+    "a mirror waits for a source that was cut": "link-positions/source-is-rolled-back",
     "a mirror's last batch is not held against the source": "link-positions/source-elects-a-shorter-log",
     "a mirror takes less than is shown for a cut log": "link-positions/source-shows-less-than-it-has",
     "a position is not held against its records": "link-positions/position-outlives-its-records",
