@@ -16,9 +16,9 @@ struct Promotion {
   bool operator==(const Promotion&) const = default;
 };
 
-// If two clusters have registered versions independently, each adds those of the other after its own. Returns
-// the latest of `source` if that has made an earlier one of them the latest of `here`, and else null. It must
-// then be added once more.
+// If two clusters have registered versions independently, each adds those of the other after its own. That
+// can make an earlier schema of `source` the latest of `here`. Then this returns the live version of `here`
+// with the source's latest schema, which must be added once more. Otherwise it returns null.
 VersionPtr find_overtaken_latest(const std::map<int32_t, VersionPtr>& here,
                                  const std::vector<VersionPtr>& source);
 

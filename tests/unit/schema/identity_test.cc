@@ -189,6 +189,20 @@ TEST_F(SchemaIdentity, AfterAFailback_TheMirrorHasTheLatestVersionOfItsSource) {
   expect_same_latest();
 }
 
+TEST_F(SchemaIdentity, ASecondFailover_KeepsTheLatestVersionOfASharedSubject) {
+  call.site.id_range = 1;
+  for (RegistryInMemory* cluster : {&region, &call}) cluster->add("shop.Tax", record_with({"x"}));
+  region.add("shop.Tax", record_with({"x", "unseen?"}));
+  const Json in_use = call.add("shop.Tax", record_with({"x", "y?"}));
+  region.add("shop.Tax", record_with({"x", "y?"}));
+  call.copy_from("eu", region);
+  promote({"eu", "", "", "second"});
+  EXPECT_EQ(call("GET /subjects/shop.Tax/versions/latest")["id"], in_use);
+  for (const char* version : {"2", "4"}) call(std::string("DELETE /subjects/shop.Tax/versions/") + version);
+  promote({"eu", "", "", "third"});
+  EXPECT_EQ(call("GET /subjects/shop.Tax/versions"), Json({1, 3})) << "what was deleted here stays deleted";
+}
+
 TEST_F(SchemaIdentity, APromotedSubject_IsAdoptedBesideOtherDefaults_AndStaysDeleted) {
   call.site.origins_of = [](std::string_view) {
     return std::vector<Origin>{{"eu", "orders"}, {"", "orders"}};

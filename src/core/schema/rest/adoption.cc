@@ -8,6 +8,10 @@ namespace {
 constexpr size_t kMostAdoptedBytes = 2 << 20;  // in one batch
 constexpr size_t kDeepestAdoption = 500;
 
+bool is_same_schema(const Version& one, const Version& other) {
+  return one.guid == other.guid || one.digest == other.digest;
+}
+
 // Functions return false or null if a version cannot be adopted.
 class Adoption {
  public:
@@ -23,9 +27,9 @@ class Adoption {
       const auto [from, into] = open_.back();
       open_.pop_back();
       if (!take_up_to(from, into, INT32_MAX)) return false;
+      restore_latest(from, into);
       take_settings(from, into);
     }
-    if (is_of_topic) restore_latest(source, target);
     return true;
   }
 
@@ -65,10 +69,6 @@ class Adoption {
     while (subject.next < subject.sources.size() && subject.sources[subject.next]->number <= last)
       if (!take(*subject.sources[subject.next++], target)) return false;
     return true;
-  }
-
-  static bool is_same_schema(const Version& one, const Version& other) {
-    return one.guid == other.guid || one.digest == other.digest;
   }
 
   // Returns the version of the target that has the source's schema.
@@ -126,9 +126,8 @@ class Adoption {
   void restore_latest(const std::string& source, const std::string& target) {
     const VersionPtr latest = find_overtaken_latest(versions_of(target), subject_of(source, target).sources);
     if (!latest) return;
-    Version again = *find_in(target, *latest, true);
+    Version again = *latest;
     again.number = versions_of(target).rbegin()->first + 1;
-    again.is_deleted = false;
     write(std::move(again));
   }
 
@@ -195,12 +194,18 @@ std::optional<std::vector<Record>> adopt_others(const Promotion& promotion, cons
 
 VersionPtr find_overtaken_latest(const std::map<int32_t, VersionPtr>& here,
                                  const std::vector<VersionPtr>& source) {
+  std::vector<VersionPtr> ours;
+  for (const auto& [number, version] : here)
+    if (!version->is_deleted) ours.push_back(version);
   const std::vector<VersionPtr> theirs = rest::live_ones(source);
-  const auto last =
-      std::find_if(here.rbegin(), here.rend(), [](const auto& one) { return !one.second->is_deleted; });
-  if (last == here.rend() || here.rbegin()->first == INT32_MAX) return nullptr;
-  const bool is_theirs = std::ranges::count(theirs, last->second->id, &Version::id) > 0;
-  return is_theirs && theirs.back()->id != last->second->id ? theirs.back() : nullptr;
+  if (ours.empty() || theirs.empty() || here.rbegin()->first == INT32_MAX) return nullptr;
+  const auto find = [](const std::vector<VersionPtr>& all, const VersionPtr& wanted) {
+    const auto found = std::find_if(all.rbegin(), all.rend(),
+                                    [&](const VersionPtr& one) { return is_same_schema(*one, *wanted); });
+    return found == all.rend() ? nullptr : *found;
+  };
+  VersionPtr latest = find(ours, theirs.back());
+  return latest != ours.back() && find(theirs, ours.back()) ? latest : nullptr;
 }
 
 std::vector<Record> adopt(const Promotion& promotion, const Store& store) {
