@@ -72,6 +72,8 @@ struct MirrorTopic {
   // The id of the topic here: the record can outlive it, and another topic can take its name. Zero: not
   // known.
   Uuid own_id = {};
+  // The offset of the metadata log at its promotion, which tells one promotion from the next. 0: not known.
+  Offset promoted_at = 0;
 
   Lineage ancestors = {};                       // of the source
   std::map<int32_t, OffsetShifts> shifts = {};  // by partition

@@ -14,6 +14,14 @@ std::string schema_topic_of(const std::string& context) {
 
 std::string promotion_token(std::string_view facts) { return fmt::format("{:08x}", crc32c(as_bytes(facts))); }
 
+// For a topic that an earlier version has promoted, they must stay the same, or it would be adopted again.
+std::string facts_of_promotion(const link::MirrorTopic& mirror) {
+  std::string facts = fmt::format("{} {} {} {}", mirror.cluster_id, mirror.topic_id.to_string(),
+                                  mirror.own_id.to_string(), fmt::join(mirror.ends, ","));
+  if (mirror.promoted_at > 0) facts += fmt::format(" {}", mirror.promoted_at);
+  return facts;
+}
+
 }  // namespace
 
 // An empty name stands for the default context.
@@ -81,9 +89,7 @@ std::vector<schema::Promotion> TopicOrigins::promotions() const {
         with_mirrors.insert(origin.link);
         continue;
       }
-      const std::string token =
-          promotion_token(fmt::format("{} {} {} {}", mirror.cluster_id, mirror.topic_id.to_string(),
-                                      mirror.own_id.to_string(), fmt::join(mirror.ends, ",")));
+      const std::string token = promotion_token(facts_of_promotion(mirror));
       found.push_back({origin.link, origin.topic, name, token});
       tokens[origin.link] += token;
     }

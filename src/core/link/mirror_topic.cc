@@ -134,6 +134,7 @@ Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
   TRIBUTARY_TRY(fields.read("from_ms", mirror.from_ms));
   TRIBUTARY_TRY(fields.read("until_ms", mirror.until_ms));
   TRIBUTARY_TRY(fields.read("lost_ms", mirror.lost_ms));
+  TRIBUTARY_TRY(fields.read("promoted_at", mirror.promoted_at));
   if (mirror.link.empty() || mirror.topic.empty()) return wrong("link, topic", "required");
   TRIBUTARY_TRY(fields.read("topic_id", mirror.topic_id));
   TRIBUTARY_TRY(fields.read(own_id_field(mirror), mirror.own_id));
@@ -156,6 +157,7 @@ std::string to_json(const MirrorTopic& mirror) {
   if (mirror.until_ms < INT64_MAX) object["until_ms"] = mirror.until_ms;
   if (mirror.lost_ms > 0) object["lost_ms"] = mirror.lost_ms;
   if (!mirror.own_id.is_zero()) object[own_id_field(mirror)] = mirror.own_id.to_string();
+  if (mirror.promoted_at > 0) object["promoted_at"] = mirror.promoted_at;
   if (mirror.has_own_retention) object["own_retention"] = true;
   write_origin(mirror, object);
   std::string text = json_text(object);

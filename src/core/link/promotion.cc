@@ -86,6 +86,7 @@ std::map<std::string, MirrorTopic> next_steps(const PromotionView& here, const L
     auto known = needs_ends ? all_ends(name, topic, ends) : std::nullopt;
     if (all_done) {
       end_step(mirror, topic != nullptr);
+      if (mirror.state == State::kPromoted) mirror.promoted_at = here.image.offset();
     } else if (!known) {
       return;
     } else if (mirror.state == State::kRejoining) {

@@ -331,6 +331,32 @@ void subjects_follow_a_failover_and_back(Site& site) {
   EXPECT(call_registry(site, 1, "GET", "/subjects/bids-value/versions/2").at("id") == second);
 }
 
+// No record is written, so both promotions end at the same offsets.
+void second_failover_adopts_new_subjects(Site& site) {
+  Platform platform(site);
+  begin(platform);
+  const Operator region = platform.at("eu"), centre = platform.at("central");
+  const auto promote = [](const Operator& cluster, const char* link) {
+    EVENTUALLY(cluster.attempt("link promote {}", link));
+    EVENTUALLY(has(cluster.tool("link describe {}", link), "promoted"));
+  };
+  const int first = register_schema(site, 1, "orders-value", 1);
+  EVENTUALLY(number_of_schema(site, 4, first) == 1);
+  promote(centre, "eu");
+  region.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(region.attempt("link failback central"));
+  promote(region, "central");
+  EVENTUALLY(centre.attempt("link failback eu"));
+  const int key = register_schema(site, 1, "orders-key", 2);
+  EVENTUALLY(number_of_schema(site, 4, key) == 2);
+  promote(centre, "eu");
+  const auto has_key = [&] {
+    return call_registry(site, 4, "GET", "/subjects/eu.orders-key/versions") == Json({1});
+  };
+  EVENTUALLY(has_key());
+  THROUGHOUT(3 * kSecond, has_key());
+}
+
 void failback_reports_versions_that_were_never_compared(Site& site) {
   Platform platform(site);
   begin(platform);
@@ -432,6 +458,7 @@ const Subject kSubject("schemas", {SCENARIO(writers_on_all_brokers_with_kills),
                                    SCENARIO(restored_topic_owns_its_subject),
                                    SCENARIO(replay_compares_keys_by_their_schema),
                                    SCENARIO(subjects_follow_a_failover_and_back),
+                                   SCENARIO(second_failover_adopts_new_subjects),
                                    SCENARIO(failback_reports_versions_that_were_never_compared),
                                    SCENARIO(link_does_not_wait_for_the_own_schemas),
                                    SCENARIO(recovered_region_gives_no_id_twice)});
