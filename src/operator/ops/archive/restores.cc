@@ -51,6 +51,17 @@ std::string record_of(const RestoreOrder& order, const ArchiveSource& source, li
   return to_json(record);
 }
 
+// The archive learns of a promotion only with its next manifest, and a deleted topic gets no further one. But
+// the cluster's record of a topic outlives it.
+Status take_promotion(Cluster& cluster, ArchivedTopic& archived) {
+  TRIBUTARY_ASSIGN(std::string text,
+                   read_config(cluster, {ConfigResource::Type::kBroker, ""}, mirror_key(archived.name)));
+  const auto record = link::parse_mirror_topic(text);
+  if (record && has_left_its_source(record->state) && record->own_id.to_string() == archived.id)
+    archived.record = std::move(text);
+  return {};
+}
+
 Result<bool> becomes_mirror(Session& session, const RestoreOrder& order) {
   const auto before = link::parse_mirror_topic(order.archived.record);
   if (!before || before->link == link::kArchiveLink || has_left_its_source(before->state) ||
@@ -59,7 +70,12 @@ Result<bool> becomes_mirror(Session& session, const RestoreOrder& order) {
   std::optional<Error> unreached;
   TRIBUTARY_ASSIGN(const auto links, read_links(session, &unreached));
   const auto link = std::ranges::find(links, before->link, &LinkStatus::name);
-  if (link != links.end() && link->state != "deleted") return true;
+  if (link != links.end() && link->state != "deleted") {
+    session.report.note(
+        fmt::format("{} was a mirror of link {}, so it remains read-only and continues copying", order.into,
+                    before->link));
+    return true;
+  }
   session.report.warn(
       fmt::format("{0} was a mirror of link {1}, which does not exist in this cluster, so it becomes "
                   "writable; after 'link create {1}', 'link failback {1}' makes it a mirror again",
@@ -333,6 +349,8 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
     }
   }
   if (order.stage <= Stage::kCreated) {
+    // In a recovery, the cluster's records are themselves from the archive.
+    if (source.lost_ms == 0) TRIBUTARY_TRY(take_promotion(session.cluster(), order.archived));
     TRIBUTARY_ASSIGN(order.becomes_mirror, becomes_mirror(session, order));
   }
   order.configs = order.archived.configs;

@@ -543,6 +543,32 @@ void failback_of_a_topic_that_was_trimmed_here(Site& site) {
   EXPECT(centre.json("link failback eu --topic eu.orders --dry-run").at(0).at("cut_records") == 3);
 }
 
+// The archive hears of the promotion only after an interval, but gets the last records at the deletion.
+void topic_is_restored_right_after_its_failback(Site& site) {
+  Owing platform(site);
+  platform.use_archive();
+  platform.description["archive"]["interval.ms"] = 20'000;
+  platform.begin();
+  const Operator &eu = platform.eu, &centre = platform.centre;
+  eu.produce("orders", Range{0, 10});
+  centre.expect_records("eu.orders", Range{0, 10});
+  centre.tool("link promote eu");
+  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(eu.attempt("link failback central"));
+  const auto manifests = [&] { return keys_with({platform.id_of("eu"), "/orders/", "topic-"}).size(); };
+  const size_t before = manifests();
+  EVENTUALLY(manifests() > before);
+  eu.tool("link promote central");
+  EVENTUALLY(centre.attempt("link failback eu"));
+  eu.produce("orders", Range{10, 20});
+  centre.expect_records("eu.orders", Range{0, 20});
+  eu.tool("topic delete orders");
+  os::sleep(3 * kSecond);  // for the last upload
+  eu.tool("restore orders --wait");
+  eu.produce("orders", Range{20, 30});
+  centre.expect_records("eu.orders", Range{0, 30});
+}
+
 void files_of_a_late_hour_are_lost(Site& site) {
   Owing platform(site);
   platform.use_archive("eu.orders");
@@ -606,6 +632,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(promotion_names_a_group_with_members_here),
                                        SCENARIO(records_are_replayed_during_a_move),
                                        SCENARIO(failback_of_a_trimmed_copy),
+                                       SCENARIO(topic_is_restored_right_after_its_failback),
                                        SCENARIO(failback_cannot_read_the_trims),
                                        SCENARIO(failback_of_a_topic_that_was_trimmed_here),
                                        SCENARIO(failback_of_a_copy_that_was_trimmed_after_the_common_end),
