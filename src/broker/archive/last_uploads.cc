@@ -9,6 +9,12 @@
 
 namespace tributary::broker {
 
+void describe_origin(const link::MirrorTopic& record, const Uuid& id, archive::TopicManifest& manifest) {
+  manifest.restored_from = record.predecessor_of(id);
+  manifest.is_restoring = record.is_restoring() && record.state != link::MirrorTopicState::kDetaching;
+  manifest.record = to_json(record);
+}
+
 LastUploads::LastUploads(ArchiveService& service)
     : service_(service),
       problem_(service.problems, ArchiveTrouble::kUpload),
@@ -39,6 +45,18 @@ void LastUploads::run() {
   problem_.clear();
 }
 
+// The topic may have been promoted, or its source replaced, since its last manifest. With that manifest,
+// links would take the last records for those of another topic after a restore, and copy them twice.
+Status LastUploads::update_origin(const LastUpload& last, const archive::TopicManifest& stored) {
+  const archive::PartitionAddress& address = last.address;
+  archive::TopicManifest manifest = stored;
+  if (last.origin) describe_origin(*last.origin, address.topic_id, manifest);
+  if (manifest == stored) return {};
+  const std::string key = archive::manifest_key(address.cluster_id, address.topic, address.topic_id,
+                                                node_.clock.wall_ms(), Random::from_system().next());
+  return service_.store->put(key, as_bytes(archive::to_json(manifest)));
+}
+
 // A topic that was deleted before the store heard of it stays out of the archive. So do those of a held
 // cluster, whose records a recovery has set aside.
 Status LastUploads::finish(LastUpload& last) {
@@ -48,6 +66,7 @@ Status LastUploads::finish(LastUpload& last) {
   if (!has_manifest_ || has_manifest_->first != address.topic_id) {
     TRIBUTARY_ASSIGN(const auto topic,
                      archive::read_topic(store, address.cluster_id, address.topic, address.topic_id));
+    if (topic.has_manifest) TRIBUTARY_TRY(update_origin(last, topic.manifest));
     has_manifest_ = {address.topic_id, topic.written > 0};
   }
   const archive::UploadTask& upload = last.task.upload;

@@ -7,7 +7,9 @@
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
 #include "tributary/archive/last_upload.h"
+#include "tributary/archive/topic_manifest.h"
 #include "tributary/base/mutex.h"
+#include "tributary/link/mirror_topic.h"
 
 namespace tributary::broker {
 
@@ -16,7 +18,11 @@ struct LastUpload {
   archive::PartitionAddress address;
   bool is_hourly = false;
   archive::LastTask task;
+  std::optional<link::MirrorTopic> origin;  // the topic's record at its deletion, if it is a copy
 };
+
+// Sets the fields of a manifest that say where the records of the topic with this id come from.
+void describe_origin(const link::MirrorTopic& record, const Uuid& id, archive::TopicManifest& manifest);
 
 class LastUploads {
  public:
@@ -27,6 +33,7 @@ class LastUploads {
  private:
   void run();
   Status finish(LastUpload& last);
+  Status update_origin(const LastUpload& last, const archive::TopicManifest& stored);
 
   ArchiveService& service_;
   Node& node_ = service_.node;

@@ -105,7 +105,9 @@ void ShardArchive::on_config(replica::Partition& partition) {
 }
 
 void ShardArchive::keep_last_upload(LedPartition& led) {
-  LastUpload last{led.place(), led.address(), led.upload().options().is_hourly, led.upload().last_task()};
+  LastUpload last{led.place(), led.address(), led.upload().options().is_hourly, led.upload().last_task(), {}};
+  const link::MirrorTopic* source = shard_.links().mirror_of(last.address.topic);
+  if (source != nullptr && source->describes(last.address.topic_id)) last.origin = *source;
   if (shard_.image()->find_topic(last.address.topic_id)) return removed_.push_back(std::move(last));
   service_.last_uploads->add(std::move(last));
 }
@@ -265,11 +267,8 @@ archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& parti
   if (config.compact_policy)
     manifest.configs.try_emplace("cleanup.policy", config.delete_policy ? "compact,delete" : "compact");
   const link::MirrorTopic* source = shard_.links().mirror_of(partition.name().topic);
-  if (source != nullptr && source->describes(partition.topic_id())) {
-    manifest.restored_from = source->predecessor_of(partition.topic_id());
-    manifest.is_restoring = source->is_restoring() && source->state != link::MirrorTopicState::kDetaching;
-    manifest.record = to_json(*source);
-  }
+  if (source != nullptr && source->describes(partition.topic_id()))
+    describe_origin(*source, partition.topic_id(), manifest);
   if (const auto* defaults = shard_.image()->find_config(control::ResourceType::kBroker, "")) {
     const auto layout = defaults->find(std::string(link::kGatherConfigPrefix) + partition.name().topic);
     if (layout != defaults->end() && link::parse_layout(layout->second).topic_id == partition.topic_id())

@@ -51,17 +51,6 @@ std::string record_of(const RestoreOrder& order, const ArchiveSource& source, li
   return to_json(record);
 }
 
-// The archive learns of a promotion only with its next manifest, and a deleted topic gets no further one. But
-// the cluster's record of a topic outlives it.
-Status take_promotion(Cluster& cluster, ArchivedTopic& archived) {
-  TRIBUTARY_ASSIGN(std::string text,
-                   read_config(cluster, {ConfigResource::Type::kBroker, ""}, mirror_key(archived.name)));
-  const auto record = link::parse_mirror_topic(text);
-  if (record && has_left_its_source(record->state) && record->own_id.to_string() == archived.id)
-    archived.record = std::move(text);
-  return {};
-}
-
 Result<bool> becomes_mirror(Session& session, const RestoreOrder& order) {
   const auto before = link::parse_mirror_topic(order.archived.record);
   if (!before || before->link == link::kArchiveLink || has_left_its_source(before->state) ||
@@ -349,8 +338,6 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
     }
   }
   if (order.stage <= Stage::kCreated) {
-    // In a recovery, the cluster's records are themselves from the archive.
-    if (source.lost_ms == 0) TRIBUTARY_TRY(take_promotion(session.cluster(), order.archived));
     TRIBUTARY_ASSIGN(order.becomes_mirror, becomes_mirror(session, order));
   }
   order.configs = order.archived.configs;

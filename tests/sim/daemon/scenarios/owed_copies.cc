@@ -569,6 +569,29 @@ void topic_is_restored_right_after_its_failback(Site& site) {
   centre.expect_records("eu.orders", Range{0, 30});
 }
 
+void mirror_is_restored_right_after_its_source(Site& site) {
+  Owing platform(site);
+  platform.use_archive();
+  platform.description["archive"]["interval.ms"] = 60'000;
+  platform.begin();
+  const Operator &eu = platform.eu, &centre = platform.centre;
+  const auto delete_and_restore = [](const Operator& cluster, const char* topic) {
+    cluster.tool("topic delete {}", topic);
+    os::sleep(kSecond);  // for the last upload
+    cluster.tool("restore {} --wait", topic);
+  };
+  eu.produce("orders", Range{0, 10});
+  os::sleep(70 * kSecond);  // both archives have the topic
+  delete_and_restore(eu, "orders");
+  eu.produce("orders", Range{10, 20});
+  centre.expect_records("eu.orders", Range{0, 20});
+  platform.set_link("pause");  // or it would create the mirror again
+  delete_and_restore(centre, "eu.orders");
+  platform.set_link("resume");
+  eu.produce("orders", Range{20, 30});
+  centre.expect_records("eu.orders", Range{0, 30});
+}
+
 void files_of_a_late_hour_are_lost(Site& site) {
   Owing platform(site);
   platform.use_archive("eu.orders");
@@ -632,6 +655,7 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(promotion_names_a_group_with_members_here),
                                        SCENARIO(records_are_replayed_during_a_move),
                                        SCENARIO(failback_of_a_trimmed_copy),
+                                       SCENARIO(mirror_is_restored_right_after_its_source),
                                        SCENARIO(topic_is_restored_right_after_its_failback),
                                        SCENARIO(failback_cannot_read_the_trims),
                                        SCENARIO(failback_of_a_topic_that_was_trimmed_here),
