@@ -7,7 +7,6 @@
 #include "common/registry_calls.h"
 #include "tributary/http/uri.h"
 #include "tributary/link/definition.h"
-#include "tributary/link/mirror_topic.h"
 #include "tributary/schema/choice.h"
 #include "tributary/schema/framing.h"
 #include "tributary/schema/names.h"
@@ -34,31 +33,36 @@ Result<Versions> ask_versions(Session& session, const std::string& subject) {
   }
 }
 
-// Two clusters give different ids to the same schema.
-bool lacks_latest(const Versions& versions, const Versions& others) {
-  return !others.empty() && std::ranges::count(versions, others.back().text, &SchemaVersion::text) == 0;
+// Returns our last version that they lack, unless it was registered after their latest one. If `ours` is the
+// subject of a mirror, it includes their versions. Two clusters give different ids to the same schema.
+const SchemaVersion* find_unchecked(const Versions& ours, const Versions& theirs) {
+  const auto is_theirs = [&](const SchemaVersion& one) {
+    return std::ranges::count(theirs, one.text, &SchemaVersion::text) > 0;
+  };
+  const auto own = std::find_if_not(ours.rbegin(), ours.rend(), is_theirs);
+  if (theirs.empty() || own == ours.rend()) return nullptr;
+  return std::ranges::count(own, ours.rend(), theirs.back().text, &SchemaVersion::text) == 0 ? &*own
+                                                                                             : nullptr;
 }
 
 Status compare_subjects(Session& session, const std::string& own, const std::string& linked) {
   TRIBUTARY_ASSIGN(const Versions ours, ask_versions(session, own));
   TRIBUTARY_ASSIGN(const Versions theirs, ask_versions(session, linked));
-  if (!lacks_latest(ours, theirs) || !lacks_latest(theirs, ours)) return {};
+  const SchemaVersion* unchecked = find_unchecked(ours, theirs);
+  if (unchecked == nullptr) return {};
   session.report.warn_last(fmt::format(
       "both clusters have new versions of {}, which were not checked against each other: ID {} here, and "
       "ID {} in the other cluster. Consumers with one of them may misread the records of the other. "
       "Compare them with 'tributary schema get --id ID'",
-      own, ours.back().id, theirs.back().id));
+      own, unchecked->id, theirs.back().id));
   return {};
 }
 
 // Subjects that are not named after a topic have the same name in both clusters, and any topic may use them.
-Status compare_all_subjects(Session& session, const std::string& link,
-                            const std::vector<LinkReturn>& returns) {
-  for (const LinkReturn& offer : returns) {
-    const std::string source =
-        link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).topic;
+Status compare_all_subjects(Session& session, const std::string& link, const SourceTopics& topics) {
+  for (const auto& [topic, source] : topics) {
     for (const schema::Part part : {schema::Part::kKey, schema::Part::kValue})
-      TRIBUTARY_TRY(compare_subjects(session, schema::subject_of(offer.topic, part),
+      TRIBUTARY_TRY(compare_subjects(session, schema::subject_of(topic, part),
                                      schema::linked_subject(link, schema::subject_of(source, part))));
   }
   TRIBUTARY_ASSIGN(const auto subjects,
@@ -72,10 +76,9 @@ Status compare_all_subjects(Session& session, const std::string& link,
 
 }  // namespace
 
-void note_diverged_subjects(Session& session, const LinkStatus& link,
-                            const std::vector<LinkReturn>& returns) {
+void note_diverged_subjects(Session& session, const LinkStatus& link, const SourceTopics& topics) {
   if (std::ranges::count(link.partitions, link::kSchemasFlow, &LinkPartition::flow) == 0) return;
-  if (const Status compared = compare_all_subjects(session, link.name, returns); !compared)
+  if (const Status compared = compare_all_subjects(session, link.name, topics); !compared)
     session.report.warn_last("cannot determine whether both clusters have registered new schemas: " +
                              compared.error().message);
 }

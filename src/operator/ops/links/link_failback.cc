@@ -271,7 +271,10 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   std::vector<std::string> topics(returns.size());
   std::ranges::transform(returns, topics.begin(), &LinkReturn::topic);
   note_uncopied_groups(session, link, topics);
-  note_diverged_subjects(session, link, returns);
+  SourceTopics sources;
+  for (const LinkReturn& offer : returns)
+    sources[offer.topic] = link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).topic;
+  note_diverged_subjects(session, link, sources);
   if (options.dry_run) {
     for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
     return cuts;

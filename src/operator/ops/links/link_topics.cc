@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "links/diverged_subjects.h"
 #include "links/link_effects.h"
 #include "links/link_rejoin.h"
 #include "transactions/transactions.h"
@@ -193,6 +194,11 @@ Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopi
   std::vector<std::string> topics;
   for (const MirrorChange& mirror : done->mirrors) topics.push_back(mirror.topic);
   note_uncopied_groups(session, link, topics);
+  std::ranges::sort(topics);
+  SourceTopics sources;
+  for (const LinkPartition& one : link.partitions)
+    if (std::ranges::binary_search(topics, one.topic)) sources[one.topic] = one.source_topic;
+  note_diverged_subjects(session, link, sources);
   return done;
 }
 

@@ -381,6 +381,25 @@ void failback_reports_versions_that_were_never_compared(Site& site) {
                fmt::format("ID {} in the other", in_centre)}));
 }
 
+// The clients are still in the centre after the first step of the failback.
+void promotion_reports_versions_that_were_never_compared(Site& site) {
+  Platform platform(site);
+  begin(platform);
+  const Operator region = platform.at("eu"), centre = platform.at("central");
+  const int first = register_schema(site, 1, "orders-value", 1);
+  EVENTUALLY(number_of_schema(site, 4, first) == 1);
+  EXPECT(!has(centre.attempt("link promote eu").errors, "orders-value"));
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  register_schema(site, 4, "eu.orders-value", 1);
+  os::sleep(kSecond);  // for the adoption
+  register_schema(site, 1, "orders-value", 2);
+  region.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(region.attempt("link failback central"));
+  const int late = register_schema(site, 4, "eu.orders-value", 3);
+  EVENTUALLY(number_of_schema(site, 1, late) == 3);
+  EVENTUALLY(says(region.attempt("link promote central --dry-run"), 0, {"new versions of orders-value"}));
+}
+
 void link_that_may_only_describe_the_schemas_copies_the_records(Site& site) {
   site[7].settings.insert(
       {{"schema.registry.listen", ""},
@@ -458,6 +477,7 @@ const Subject kSubject("schemas", {SCENARIO(writers_on_all_brokers_with_kills),
                                    SCENARIO(restored_topic_owns_its_subject),
                                    SCENARIO(replay_compares_keys_by_their_schema),
                                    SCENARIO(subjects_follow_a_failover_and_back),
+                                   SCENARIO(promotion_reports_versions_that_were_never_compared),
                                    SCENARIO(second_failover_adopts_new_subjects),
                                    SCENARIO(failback_reports_versions_that_were_never_compared),
                                    SCENARIO(link_does_not_wait_for_the_own_schemas),
