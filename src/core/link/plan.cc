@@ -217,9 +217,10 @@ void Planner::leave_out(const PlannedTopic& planned) {
   const auto& copy = planned.there.mirror;
   refuse(into,
          copy && copy->cluster_id == here_.cluster_id && copy->topic != into
-             ? fmt::format("the source topic is now a copy of this cluster's topic {}; delete this mirror "
-                           "when you no longer need its records",
-                           copy->topic)
+             ? fmt::format(
+                   "the source topic is now a copy of this cluster's topic {}; delete this mirror when you "
+                   "no longer need its records, and then run 'tributary config unset --broker-defaults {}{}'",
+                   copy->topic, kMirrorConfigPrefix, into)
              : "the source topic is itself a copy of this cluster's topic; run 'tributary link "
                "failover' in the cluster that has the newer records");
 }
