@@ -543,12 +543,22 @@ void failback_of_a_topic_that_was_trimmed_here(Site& site) {
   EXPECT(centre.json("link failback eu --topic eu.orders --dry-run").at(0).at("cut_records") == 3);
 }
 
+void begin_with_archive(Owing& platform, int interval_ms) {
+  platform.use_archive();
+  platform.description["archive"]["interval.ms"] = interval_ms;
+  platform.begin();
+}
+
+void delete_and_restore(const Operator& cluster, const char* topic) {
+  cluster.tool("topic delete {}", topic);
+  os::sleep(kSecond);  // for the last upload
+  cluster.tool("restore {} --wait", topic);
+}
+
 // The archive hears of the promotion only after an interval, but gets the last records at the deletion.
 void topic_is_restored_right_after_its_failback(Site& site) {
   Owing platform(site);
-  platform.use_archive();
-  platform.description["archive"]["interval.ms"] = 20'000;
-  platform.begin();
+  begin_with_archive(platform, 20'000);
   const Operator &eu = platform.eu, &centre = platform.centre;
   eu.produce("orders", Range{0, 10});
   centre.expect_records("eu.orders", Range{0, 10});
@@ -562,24 +572,15 @@ void topic_is_restored_right_after_its_failback(Site& site) {
   EVENTUALLY(centre.attempt("link failback eu"));
   eu.produce("orders", Range{10, 20});
   centre.expect_records("eu.orders", Range{0, 20});
-  eu.tool("topic delete orders");
-  os::sleep(3 * kSecond);  // for the last upload
-  eu.tool("restore orders --wait");
+  delete_and_restore(eu, "orders");
   eu.produce("orders", Range{20, 30});
   centre.expect_records("eu.orders", Range{0, 30});
 }
 
 void mirror_is_restored_right_after_its_source(Site& site) {
   Owing platform(site);
-  platform.use_archive();
-  platform.description["archive"]["interval.ms"] = 60'000;
-  platform.begin();
+  begin_with_archive(platform, 60'000);
   const Operator &eu = platform.eu, &centre = platform.centre;
-  const auto delete_and_restore = [](const Operator& cluster, const char* topic) {
-    cluster.tool("topic delete {}", topic);
-    os::sleep(kSecond);  // for the last upload
-    cluster.tool("restore {} --wait", topic);
-  };
   eu.produce("orders", Range{0, 10});
   os::sleep(70 * kSecond);  // both archives have the topic
   delete_and_restore(eu, "orders");

@@ -331,17 +331,22 @@ void subjects_follow_a_failover_and_back(Site& site) {
   EXPECT(call_registry(site, 1, "GET", "/subjects/bids-value/versions/2").at("id") == second);
 }
 
-// No record is written, so both promotions end at the same offsets.
-void second_failover_adopts_new_subjects(Site& site) {
+void begin_with_copied_schema(Site& site) {
   Platform platform(site);
   begin(platform);
-  const Operator region = platform.at("eu"), centre = platform.at("central");
-  const auto promote = [](const Operator& cluster, const char* link) {
-    EVENTUALLY(cluster.attempt("link promote {}", link));
-    EVENTUALLY(has(cluster.tool("link describe {}", link), "promoted"));
-  };
   const int first = register_schema(site, 1, "orders-value", 1);
   EVENTUALLY(number_of_schema(site, 4, first) == 1);
+}
+
+void promote(const Operator& cluster, const char* link) {
+  EVENTUALLY(cluster.attempt("link promote {}", link));
+  EVENTUALLY(has(cluster.tool("link describe {}", link), "promoted"));
+}
+
+// No record is written, so both promotions end at the same offsets.
+void second_failover_adopts_new_subjects(Site& site) {
+  const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
+  begin_with_copied_schema(site);
   promote(centre, "eu");
   region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(region.attempt("link failback central"));
@@ -358,11 +363,8 @@ void second_failover_adopts_new_subjects(Site& site) {
 }
 
 void failback_reports_versions_that_were_never_compared(Site& site) {
-  Platform platform(site);
-  begin(platform);
-  const Operator region = platform.at("eu"), centre = platform.at("central");
-  const int first = register_schema(site, 1, "orders-value", 1);
-  EVENTUALLY(number_of_schema(site, 4, first) == 1);
+  const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
+  begin_with_copied_schema(site);
   centre.tool("link failover eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   const int in_centre = register_schema(site, 4, "eu.orders-value", 2);
@@ -383,15 +385,11 @@ void failback_reports_versions_that_were_never_compared(Site& site) {
 
 // The clients are still in the centre after the first step of the failback.
 void promotion_reports_versions_that_were_never_compared(Site& site) {
-  Platform platform(site);
-  begin(platform);
-  const Operator region = platform.at("eu"), centre = platform.at("central");
-  const int first = register_schema(site, 1, "orders-value", 1);
-  EVENTUALLY(number_of_schema(site, 4, first) == 1);
+  const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
+  begin_with_copied_schema(site);
   EXPECT(!has(centre.attempt("link promote eu").errors, "orders-value"));
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
-  register_schema(site, 4, "eu.orders-value", 1);
-  os::sleep(kSecond);  // for the adoption
+  EVENTUALLY(has(call_registry(site, 4, "GET", "/subjects").dump(), R"("eu.orders-value")"));  // adopted
   register_schema(site, 1, "orders-value", 2);
   region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(region.attempt("link failback central"));
