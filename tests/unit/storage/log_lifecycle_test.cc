@@ -430,6 +430,23 @@ TEST_F(LogLifecycleTest, Recovery_ProducersAndTransactions_AreRebuilt) {
   }
 }
 
+// With the entry of the lost marker, a consumer would take the producer's next transaction for aborted.
+TEST_F(LogLifecycleTest, Open_AfterACleanStopWithALostTail_ForgetsItsAbortedTransactions) {
+  open();
+  const auto first = make_batch({.producer_id = 2, .transactional = true});
+  ASSERT_TRUE(append(*log_, first));
+  ASSERT_TRUE(append(*log_, make_marker(2, 0, true), AppendOrigin::kCoordinator));
+  ASSERT_TRUE(log_->close());
+  const auto file = fs_.open("/logs/t-0/00000000000000000000.log", OpenMode::kReadWrite).value();
+  ASSERT_TRUE(file->truncate(first.size()));
+  reopen(true);
+  ASSERT_TRUE(append(*log_, make_marker(2, 0, false), AppendOrigin::kCoordinator));
+  const auto back = read(*log_, {0, 10000, Isolation::kCommitted, true}, log_->end_offset());
+  ASSERT_TRUE(back);
+  EXPECT_EQ(base_offsets(back->bytes).size(), 2u);
+  EXPECT_TRUE(back->aborted.empty());
+}
+
 TEST_F(LogLifecycleTest, Truncate_IntoSegmentWithUnusableIndex_KeepsAbortedTransactions) {
   config_.segment_bytes = 2000;
   config_.index_interval_bytes = 100;

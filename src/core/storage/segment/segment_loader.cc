@@ -136,6 +136,11 @@ Result<LoadedSegment> load_segment(const SegmentPlaceInfo& place, Offset base, T
   TRIBUTARY_TRY(find_max_timestamp(segment));
   TRIBUTARY_TRY(read_first_timestamp(segment));
   TRIBUTARY_TRY(open_txn_index(place, segment));
+  if (segment.aborted_count == 0) return loaded;
+  TRIBUTARY_ASSIGN(const AbortedEntry last,
+                   read_aborted(*segment.txn_index, segment.aborted_count - 1, ReadMode::kBlocking));
+  if (last.last_offset >= loaded.next_offset)
+    return fail(Errc::kCorruption, "the transaction index extends past the end of the segment");
   return loaded;
 }
 
