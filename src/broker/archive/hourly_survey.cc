@@ -117,7 +117,11 @@ std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& imag
     }
     HourlyProgress all;
     for (const auto& [leader, share] : shares) {
-      if (!reports.contains(leader)) reports.emplace(leader, ask_broker(image, leader));
+      // The first call fails if the broker has restarted since the last round, or closed the idle connection.
+      if (!reports.contains(leader))
+        reports.emplace(leader, ask_broker(image, leader).or_else([&](const Error&) {
+          return ask_broker(image, leader);
+        }));
       const Result<TopicLags>& report = reports.at(leader);
       const auto part =
           report ? progress_in(*report, topic.name, share) : tl::unexpected<Error>(report.error());

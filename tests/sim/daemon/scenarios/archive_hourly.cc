@@ -206,12 +206,34 @@ void partition_without_leader_is_named(Site& site) {
   expect_marks();
 }
 
+// The leaders are asked once in each interval, over connections that their restarts have closed.
+void leaders_restart_between_two_rounds(Site& site) {
+  use_hourly_files(site, "orders");
+  site.settings["tributary.archive.interval.ms"] = "60000";
+  site.form();
+  site.tool("topic create orders -p 3");
+  write(site, {0}, 6);
+  os::sleep(61 * kSecond);
+  const int first = site.leaders("orders").front();
+  for (const int node : {1, 2, 3}) {
+    if (node == first) continue;
+    site.stop({node});
+    site.start({node});
+    EVENTUALLY(site.attempt("cluster health"));
+  }
+  EVENTUALLY(site.attempt("topic elect orders"));
+  write(site, {1}, 4);
+  os::sleep(4 * kMinute);
+  EXPECT(!has(site.log(first), "cannot write _SUCCESS"));
+}
+
 const Subject kSubject("archive-hourly",
                        {SCENARIO(restores_in_the_same_cluster), SCENARIO(restore_into_a_new_cluster),
                         SCENARIO(earlier_hours_wait_for_the_backlog),
                         SCENARIO(topic_is_deleted_and_brokers_crash), SCENARIO(gap_is_filled_from_the_log),
                         SCENARIO(gap_waits_until_it_is_accepted), SCENARIO(damaged_object_is_named),
-                        SCENARIO(partition_without_leader_is_named)});
+                        SCENARIO(partition_without_leader_is_named),
+                        SCENARIO(leaders_restart_between_two_rounds)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_hourly
