@@ -154,6 +154,15 @@ Words Node::files_of(const Partition& partition) const {
     Words found = disk(directory).find(fmt::format("{}/{}-{}", directory, partition.first, partition.second));
     if (!found.empty()) return found;
   }
+  // A move between log directories renames the old log first. Until the second rename, the copy is the log.
+  for (const std::string& directory : log_dirs) {
+    const std::string start = fmt::format("{}/{}-{}.", directory, partition.first, partition.second);
+    Words found = disk(directory).find(directory);
+    std::erase_if(found, [&](const std::string& path) {
+      return !path.starts_with(start) || path.find("-future/") == std::string::npos;
+    });
+    if (!found.empty()) return found;
+  }
   return {};
 }
 
