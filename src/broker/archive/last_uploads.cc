@@ -9,12 +9,6 @@
 
 namespace tributary::broker {
 
-void describe_origin(const link::MirrorTopic& record, const Uuid& id, archive::TopicManifest& manifest) {
-  manifest.restored_from = record.predecessor_of(id);
-  manifest.is_restoring = record.is_restoring() && record.state != link::MirrorTopicState::kDetaching;
-  manifest.record = to_json(record);
-}
-
 LastUploads::LastUploads(ArchiveService& service)
     : service_(service),
       problem_(service.problems, ArchiveTrouble::kUpload),
@@ -47,31 +41,55 @@ void LastUploads::run() {
 
 // The topic may have been promoted, or its source replaced, since its last manifest. With that manifest,
 // links would take the last records for those of another topic after a restore, and copy them twice.
-Status LastUploads::update_origin(const LastUpload& last, const archive::TopicManifest& stored) {
+Status LastUploads::store_manifest(const LastUpload& last, const archive::ArchivedTopic& stored) {
+  archive::TopicManifest manifest = last.manifest;
+  // The notes of the links may have been removed just before the topic.
+  if (manifest.layout.empty()) manifest.layout = stored.manifest.layout;
+  if (manifest.record.empty()) {
+    manifest.record = stored.manifest.record;
+    manifest.restored_from = stored.manifest.restored_from;
+    manifest.is_restoring = stored.manifest.is_restoring;
+  }
+  if (stored.has_manifest && manifest == stored.manifest) return {};
+  TRIBUTARY_TRY(service_.hold_watch->allow_writes());
+  // A later topic of this name must have the later manifest, however long this upload has waited.
   const archive::PartitionAddress& address = last.address;
-  archive::TopicManifest manifest = stored;
-  if (last.origin) describe_origin(*last.origin, address.topic_id, manifest);
-  if (manifest == stored) return {};
-  const std::string key = archive::manifest_key(address.cluster_id, address.topic, address.topic_id,
-                                                node_.clock.wall_ms(), Random::from_system().next());
+  const std::string key =
+      archive::manifest_key(address.cluster_id, address.topic, address.topic_id,
+                            std::max(last.deleted, stored.written + 1), Random::from_system().next());
   return service_.store->put(key, as_bytes(archive::to_json(manifest)));
 }
 
-// A topic that was deleted before the store heard of it stays out of the archive. So do those of a held
-// cluster, whose records a recovery has set aside.
+// Returns whether the topic is in the archive. One that the store has not heard of gets there only if it has
+// records. Otherwise it would hide an earlier topic of its name.
+Result<bool> LastUploads::keep_manifest(const LastUpload& last) {
+  const archive::PartitionAddress& address = last.address;
+  const bool is_described = last.manifest.partitions > 0;
+  const bool may_be_first = is_described && last.task.archived < last.task.upload.offsets.until;
+  if (has_manifest_ && has_manifest_->first == address.topic_id && (has_manifest_->second || !may_be_first))
+    return has_manifest_->second;
+  archive::ObjectStore& store = *service_.store;
+  TRIBUTARY_ASSIGN(const auto stored,
+                   archive::read_topic(store, address.cluster_id, address.topic, address.topic_id));
+  const bool is_archived = stored.written > 0 || may_be_first;
+  if (is_archived && is_described) TRIBUTARY_TRY(store_manifest(last, stored));
+  // DepartedTopics marks only the topics that it finds in the store.
+  if (is_archived && stored.written == 0)
+    TRIBUTARY_TRY(
+        archive::mark_deleted(store, address.cluster_id, address.topic, address.topic_id, last.deleted));
+  has_manifest_ = {address.topic_id, is_archived};
+  return is_archived;
+}
+
+// The topics of a held cluster stay out of the archive, because a recovery has set their records aside.
 Status LastUploads::finish(LastUpload& last) {
   if (service_.problems.has(ArchiveTrouble::kHold)) return {};
   archive::ObjectStore& store = *service_.store;
   const archive::PartitionAddress& address = last.address;
-  if (!has_manifest_ || has_manifest_->first != address.topic_id) {
-    TRIBUTARY_ASSIGN(const auto topic,
-                     archive::read_topic(store, address.cluster_id, address.topic, address.topic_id));
-    if (topic.has_manifest) TRIBUTARY_TRY(update_origin(last, topic.manifest));
-    has_manifest_ = {address.topic_id, topic.written > 0};
-  }
+  TRIBUTARY_ASSIGN(const bool is_archived, keep_manifest(last));
   const archive::UploadTask& upload = last.task.upload;
   std::vector<archive::OffsetRange> lost{{last.task.archived, upload.offsets.until}};
-  if (has_manifest_->second) {
+  if (is_archived) {
     const auto note = [&](const archive::SegmentObject& object) {
       if (last.is_hourly)
         service_.hourly_writer->note(last.place, address, object,

@@ -9,7 +9,6 @@
 #include "tributary/archive/last_upload.h"
 #include "tributary/archive/topic_manifest.h"
 #include "tributary/base/mutex.h"
-#include "tributary/link/mirror_topic.h"
 
 namespace tributary::broker {
 
@@ -18,11 +17,9 @@ struct LastUpload {
   archive::PartitionAddress address;
   bool is_hourly = false;
   archive::LastTask task;
-  std::optional<link::MirrorTopic> origin;  // the topic's record at its deletion, if it is a copy
+  archive::TopicManifest manifest;  // at the deletion; without partitions if that is not known
+  TimestampMs deleted = 0;
 };
-
-// Sets the fields of a manifest that say where the records of the topic with this id come from.
-void describe_origin(const link::MirrorTopic& record, const Uuid& id, archive::TopicManifest& manifest);
 
 class LastUploads {
  public:
@@ -33,7 +30,8 @@ class LastUploads {
  private:
   void run();
   Status finish(LastUpload& last);
-  Status update_origin(const LastUpload& last, const archive::TopicManifest& stored);
+  Status store_manifest(const LastUpload& last, const archive::ArchivedTopic& stored);
+  Result<bool> keep_manifest(const LastUpload& last);
 
   ArchiveService& service_;
   Node& node_ = service_.node;

@@ -42,6 +42,7 @@ bool TopicChoice::set(std::string_view setting, std::string patterns) {
 
 void ShardArchive::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (!service_.archiver) return;
+  image_before_ = before;
   reconfigure(*now);
   for (LastUpload& last : std::exchange(removed_, {})) {
     if (!now->find_topic(last.address.topic_id)) service_.last_uploads->add(std::move(last));
@@ -105,10 +106,15 @@ void ShardArchive::on_config(replica::Partition& partition) {
 }
 
 void ShardArchive::keep_last_upload(LedPartition& led) {
-  LastUpload last{led.place(), led.address(), led.upload().options().is_hourly, led.upload().last_task(), {}};
-  const link::MirrorTopic* source = shard_.links().mirror_of(last.address.topic);
-  if (source != nullptr && source->describes(last.address.topic_id)) last.origin = *source;
-  if (shard_.image()->find_topic(last.address.topic_id)) return removed_.push_back(std::move(last));
+  const bool is_in_image = shard_.image()->find_topic(led.partition().topic_id()) != nullptr;
+  const control::Image& image = is_in_image || !image_before_ ? *shard_.image() : *image_before_;
+  LastUpload last{led.place(),
+                  led.address(),
+                  led.upload().options().is_hourly,
+                  led.upload().last_task(),
+                  manifest_of(led.partition(), image),
+                  service_.node.clock.wall_ms()};
+  if (is_in_image) return removed_.push_back(std::move(last));
   service_.last_uploads->add(std::move(last));
 }
 
@@ -253,23 +259,31 @@ LedPartition* ShardArchive::find(const replica::Partition& partition) const {
 }
 
 archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& partition) const {
+  return manifest_of(partition, *shard_.image());
+}
+
+archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& partition,
+                                                 const control::Image& image) const {
   archive::TopicManifest manifest;
-  if (const auto topic = shard_.image()->find_topic(partition.topic_id())) {
+  if (const auto topic = image.find_topic(partition.topic_id())) {
     const control::PartitionImage& first = topic->partitions.front();
     manifest.partitions = static_cast<int32_t>(topic->partitions.size());
     manifest.replicas = static_cast<int32_t>(first.replicas.size() - first.removing_replicas.size());
   }
   const control::ConfigMap* configs =
-      shard_.image()->find_config(control::ResourceType::kTopic, partition.name().topic);
+      image.find_config(control::ResourceType::kTopic, partition.name().topic);
   if (configs != nullptr) manifest.configs = *configs;
   // Another cluster may have another default, and would delete records.
   const storage::LogConfig& config = partition.log().config();
   if (config.compact_policy)
     manifest.configs.try_emplace("cleanup.policy", config.delete_policy ? "compact,delete" : "compact");
   const link::MirrorTopic* source = shard_.links().mirror_of(partition.name().topic);
-  if (source != nullptr && source->describes(partition.topic_id()))
-    describe_origin(*source, partition.topic_id(), manifest);
-  if (const auto* defaults = shard_.image()->find_config(control::ResourceType::kBroker, "")) {
+  if (source != nullptr && source->describes(partition.topic_id())) {
+    manifest.restored_from = source->predecessor_of(partition.topic_id());
+    manifest.is_restoring = source->is_restoring() && source->state != link::MirrorTopicState::kDetaching;
+    manifest.record = to_json(*source);
+  }
+  if (const auto* defaults = image.find_config(control::ResourceType::kBroker, "")) {
     const auto layout = defaults->find(std::string(link::kGatherConfigPrefix) + partition.name().topic);
     if (layout != defaults->end() && link::parse_layout(layout->second).topic_id == partition.topic_id())
       manifest.layout = layout->second;

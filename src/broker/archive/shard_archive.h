@@ -106,6 +106,7 @@ class ShardArchive final : public ShardPart {
   void end_upload(const replica::Partition& partition);
   void find_age_later(const ArchivePlace& place);
   void end_intervals();
+  archive::TopicManifest manifest_of(const replica::Partition& partition, const control::Image& image) const;
   void keep_last_upload(LedPartition& led);
 
   Shard& shard_;
@@ -118,6 +119,7 @@ class ShardArchive final : public ShardPart {
   std::map<Key, Restore> restores_;
   // Partitions that were led here and are removed. The next image shows whether their topics are deleted.
   std::vector<LastUpload> removed_;
+  control::ImagePtr image_before_;  // still has the topics that the present image has deleted
   uint64_t terms_ = 0;
   uint64_t most_waiting_bytes_ = UINT64_MAX;  // of a partition
   Counter lost_offsets_;                      // deleted here before they were archived
