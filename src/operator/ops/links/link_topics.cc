@@ -182,6 +182,15 @@ Result<std::optional<LinkChanges>> resume(Session& session, LinkTopicsOptions op
   return options.topics.empty() ? LinkChanges{} : change(session, options, kResume);
 }
 
+SourceTopics sources_of(const LinkStatus& link, const LinkChanges& changes) {
+  std::set<std::string_view> topics;
+  for (const MirrorChange& mirror : changes.mirrors) topics.insert(mirror.topic);
+  SourceTopics sources;
+  for (const LinkPartition& one : link.partitions)
+    if (topics.contains(one.topic)) sources[one.topic] = one.source_topic;
+  return sources;
+}
+
 }  // namespace
 
 Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopicsOptions& options) {
@@ -194,16 +203,20 @@ Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopi
   std::vector<std::string> topics;
   for (const MirrorChange& mirror : done->mirrors) topics.push_back(mirror.topic);
   note_uncopied_groups(session, link, topics);
-  std::ranges::sort(topics);
-  SourceTopics sources;
-  for (const LinkPartition& one : link.partitions)
-    if (std::ranges::binary_search(topics, one.topic)) sources[one.topic] = one.source_topic;
-  note_diverged_subjects(session, link, sources);
+  note_diverged_subjects(session, link, sources_of(link, *done));
   return done;
 }
 
 Result<std::optional<LinkChanges>> link_failover(Session& session, const LinkTopicsOptions& options) {
-  return change(session, options, kFailover);
+  TRIBUTARY_ASSIGN(auto done, change(session, options, kFailover));
+  if (!done) return done;
+  std::optional<Error> unreached;
+  if (const auto link = find_link(session, options.name, &unreached)) {
+    note_diverged_subjects(session, *link, sources_of(*link, *done));
+  } else {
+    session.report.warn_last("cannot compare the schemas of both clusters: " + link.error().message);
+  }
+  return done;
 }
 
 Result<std::optional<LinkChanges>> link_pause(Session& session, const LinkTopicsOptions& options) {

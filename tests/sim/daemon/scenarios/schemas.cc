@@ -396,6 +396,7 @@ void promotion_reports_versions_that_were_never_compared(Site& site) {
   const int late = register_schema(site, 4, "eu.orders-value", 3);
   EVENTUALLY(number_of_schema(site, 1, late) == 3);
   EVENTUALLY(says(region.attempt("link promote central --dry-run"), 0, {"new versions of orders-value"}));
+  EXPECT(says(region.attempt("link failover central"), 0, {"new versions of orders-value"}));
 }
 
 void link_that_may_only_describe_the_schemas_copies_the_records(Site& site) {
