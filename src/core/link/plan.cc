@@ -133,7 +133,7 @@ void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {
   if (there.mirror)
     planned.lineage = there.mirror->lineage_of(chosen.topic, there.id, there.partitions.size());
   const bool mirrors = link_.flows[chosen.flow].mode == FlowMode::kMirror;
-  if (mirrors) planned.into = home_of(planned);
+  if (mirrors) planned.into = choose_home(planned);
   planned_.insert(planned.into);
   chosen_.insert(account_name(planned));
   warn_of_displaced_flows(chosen);

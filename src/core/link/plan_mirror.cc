@@ -75,19 +75,31 @@ std::optional<WayBack> find_way_back(const PlannedTopic& planned, const control:
 
 }  // namespace
 
-// A promoted copy of a topic here goes back to that topic, and not into a new one.
-std::string Planner::home_of(const PlannedTopic& planned) const {
+// Returns the topic here of which the source's topic is a promoted copy, or null.
+const Ancestor* Planner::original_of(const PlannedTopic& planned) const {
   const SourceTopic& there = planned.there;
-  const MirrorTopic* record = here_.mirrors.find(planned.into);
-  if (!there.mirror || there.mirror->state != MirrorTopicState::kPromoted ||
-      (record != nullptr && record->link == link_.name))
-    return planned.into;
+  if (!there.mirror || there.mirror->state != MirrorTopicState::kPromoted) return nullptr;
   for (const Ancestor& ancestor : planned.lineage) {
     const control::TopicPtr topic = here_.image.find_topic(ancestor.topic);
     if (ancestor.cluster_id == here_.cluster_id && topic &&
         common_ends(lineage_here(*topic), planned.lineage, 0))
-      return ancestor.topic;
+      return &ancestor;
   }
+  return nullptr;
+}
+
+// A promoted copy of a topic here goes back to that topic, unless the link already mirrors it elsewhere.
+std::string Planner::choose_home(const PlannedTopic& planned) {
+  const Ancestor* original = original_of(planned);
+  if (original == nullptr || original->topic == planned.into) return planned.into;
+  const MirrorTopic* record = here_.mirrors.find(planned.into);
+  if (record == nullptr || record->link != link_.name) return original->topic;
+  plan_.returns.emplace(
+      original->topic,
+      fail(Errc::kInvalidArgument, fmt::format("the link already copies {0} of its source into {1} here. "
+                                               "Save any records that only {1} has, delete it, "
+                                               "and run 'tributary config unset --broker-defaults {2}{1}'",
+                                               planned.topic, planned.into, kMirrorConfigPrefix)));
   return planned.into;
 }
 

@@ -37,7 +37,8 @@ class Planner {
   void refuse_leaderless(const control::TopicImage& topic);
   Lineage lineage_here(const control::TopicImage& topic) const;  // begins with the topic itself
 
-  std::string home_of(const PlannedTopic& planned) const;
+  const Ancestor* original_of(const PlannedTopic& planned) const;
+  std::string choose_home(const PlannedTopic& planned);
   void mirror(const PlannedTopic& planned);
   MirrorTopic record_for(const PlannedTopic& planned, MirrorTopic record) const;
   void offer_return(const PlannedTopic& planned, const control::TopicImage& topic);
