@@ -16,6 +16,7 @@
 namespace tributary::link {
 
 inline constexpr Offset kAllOffsets = INT64_MAX;
+inline constexpr size_t kMostAncestors = 8;  // a lineage forgets the earlier ones
 
 struct Ancestor {
   std::string cluster_id;

@@ -3,11 +3,6 @@
 #include <algorithm>
 
 namespace tributary::link {
-namespace {
-
-constexpr size_t kMostAncestors = 8;
-
-}  // namespace
 
 std::vector<AncestorEnd> ancestors_of(const Lineage& lineage, size_t partition) {
   std::vector<AncestorEnd> all;

@@ -5,6 +5,7 @@
 #include "copy.h"
 #include "erased_keys.h"
 #include "tributary/link/gather_source.h"
+#include "tributary/link/position_table.h"
 
 namespace tributary::audit {
 namespace {
@@ -53,6 +54,7 @@ class GatheredCopy final : public Copy {
   Offset hint_for(Offset offset) const;
   Status check_missed(const Stream& stream);
   Status check_repeated(const Stream& stream);
+  Offset check_unrelated(Offset from);
   Status count_kept(const Stream& stream, Offset held_from);
   Result<bool> is_wanted(const Record& record, const RecordReader& reader, const link::Omissions& omitted);
   Status owe_deleted(Range range, Ledger& ledger) override;
@@ -207,6 +209,25 @@ Status GatheredCopy::count_kept(const Stream& stream, Offset held_from) {
   return {};
 }
 
+// A topic knows only its last ancestors, and the last position names even fewer; --deep reads the earlier
+// positions too. Reports the offsets from `from` on that may be of the others, and returns where the known
+// positions take over.
+Offset GatheredCopy::check_unrelated(Offset from) {
+  std::vector<Range> known;
+  for (const Stream& stream : streams_) {
+    if (stream.shared > 0) known.push_back(stream.read());
+  }
+  if (known.empty()) return from;
+  const bool is_cut_short = lineage_.size() >= link::kMostAncestors ||
+                            (!route_.scope.is_deep && known.size() >= link::PositionTable::kGenerations);
+  const Offset first_known = std::max(from, began());
+  for (const Range& part : without(judged().within({is_cut_short ? from : first_known, INT64_MAX}), known))
+    report(Kind::kUnchecked, Stage::kLink, part,
+           "the source topic has been replaced too often to trace these offsets; try --deep, or verify only "
+           "later records with --from");
+  return is_cut_short ? first_known : from;
+}
+
 Result<Range> GatheredCopy::check_offsets() {
   TRIBUTARY_ASSIGN(rules_, link::GatherFlow::make(flow_));
   Range deleted{flow_.start.kind == link::StartAt::Kind::kEarliest ? 0 : INT64_MAX, 0};
@@ -228,7 +249,7 @@ Result<Range> GatheredCopy::check_offsets() {
   // The flow may have had another start when the link began, and the target may have been a mirror before.
   if (deleted.from == 0 && began() != INT64_MAX && !cleanup_.is_compacted)
     deleted.until = std::max(deleted.until, began());
-  deleted.from = std::max(deleted.from, common_end(route_.target.lineage(subject_.into)));
+  deleted.from = std::max(deleted.from, check_unrelated(common_end(route_.target.lineage(subject_.into))));
   return deleted;
 }
 
