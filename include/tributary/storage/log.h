@@ -231,6 +231,7 @@ struct ActiveProducer {  // for DescribeProducers
   TimestampMs last_timestamp;
   int32_t coordinator_epoch;
   Offset current_transaction_start;  // -1 if none
+  Offset last_offset = -1;           // of its last batch with records; -1 if none is known
 };
 
 // The tombstones and transaction markers that a cleaner may have removed from a log, here or before it was

@@ -118,6 +118,15 @@ bool may_have_overtaken(const replica::Partition& partition, ByteView records) {
          !partition.log().find_producer(batch->producer_id());
 }
 
+// The former leader may have refused the batch before this one, and librdkafka can send this one before it
+// repeats that. If it heard of a gap, it would begin a new epoch, and so duplicate its batches in flight.
+bool may_skip_a_refused_batch(const replica::Partition& partition, ByteView records) {
+  const auto batch = wire::BatchView::parse(records);
+  const auto producer = batch ? partition.log().find_producer(batch->producer_id()) : std::nullopt;
+  return producer && producer->last_offset >= 0 && partition.state().replicas.size() > 1 &&
+         partition.log().epoch_for_offset(producer->last_offset) < partition.leader_epoch();
+}
+
 // Stages the batch on the shard that owns the partition.
 RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition, MutableBytes batch,
                                     int16_t acks, bool may_write_internal, bool is_retry,
@@ -134,7 +143,12 @@ RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition,
   auto accepted =
       partition.append(batch, replica::Acks{acks}, owner.node().clock.wall_ms(), std::move(observer), slot,
                        storage::AppendOrigin::kClient, std::move(validated));
-  if (!accepted) return as_told_to_producer(owner, std::move(accepted.error()));
+  if (!accepted) {
+    const bool is_gap = accepted.error().code == ErrorCode::kOutOfOrderSequenceNumber;
+    if (is_gap && !is_retry && may_skip_a_refused_batch(partition, batch))
+      return storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}};
+    return as_told_to_producer(owner, std::move(accepted.error()));
+  }
   intake.add_to(owner.traffic());
   owner.schedule_write(partition);
   return std::nullopt;

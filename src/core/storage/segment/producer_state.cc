@@ -176,9 +176,13 @@ std::vector<ActiveProducer> ProducerState::active() const {
 std::optional<ActiveProducer> ProducerState::describe(int64_t producer_id) const {
   const ProducerEntry* entry = find(producer_id);
   if (entry == nullptr) return std::nullopt;
-  return ActiveProducer{ProducerId{producer_id},  entry->epoch,
-                        entry->last_sequence(),   entry->last_timestamp,
-                        entry->coordinator_epoch, entry->txn_first_offset};
+  return ActiveProducer{ProducerId{producer_id},
+                        entry->epoch,
+                        entry->last_sequence(),
+                        entry->last_timestamp,
+                        entry->coordinator_epoch,
+                        entry->txn_first_offset,
+                        entry->last_batch() != nullptr ? entry->last_batch()->last_offset : -1};
 }
 
 void ProducerState::check_invariants() const {

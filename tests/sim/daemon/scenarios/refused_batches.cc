@@ -67,7 +67,8 @@ void gap_is_still_reported(Site& site) {
   site.via(1).place("orders", {2, 1, 3});
   EXPECT(gets(line, 1, kNotLeaderOrFollower));
   site.via(1).place("orders", {1, 2, 3});
-  gets(line, 2, kNone);
+  gets(line, 2, kNone);  // it follows the refused batch
+  gets(line, 2, kNone);  // the first for this leader
   EXPECT(gets(line, 2, kOutOfOrderSequenceNumber));
 }
 
@@ -82,6 +83,21 @@ void former_leader_reports_no_gap(Site& site) {
   EVENTUALLY(gets(successor, 1, kNone));
   site.resume({1});
   EXPECT(gets(former, 2, kNotLeaderOrFollower));
+}
+
+// librdkafka can send a later batch to the new leader before it repeats the one that the former leader has
+// refused. OUT_OF_ORDER_SEQUENCE_NUMBER would make it begin a new epoch, and so duplicate its open batches.
+void batch_overtakes_one_that_the_former_leader_refused(Site& site) {
+  site.form();
+  create(site, {1, 2, 3});
+  Line former(site, 1), successor(site, 2);
+  EXPECT(gets(former, 0, kNone));
+  site.via(1).place("orders", {2, 1, 3});
+  EXPECT(gets(former, 1, kNotLeaderOrFollower));
+  EVENTUALLY(gets(successor, 0, kNone));  // a repeat, which shows that it leads
+  EXPECT(gets(successor, 2, kNotLeaderOrFollower));
+  for (const int sequence : {1, 2}) EXPECT(gets(successor, sequence, kNone));
+  EXPECT(gets(successor, 4, kOutOfOrderSequenceNumber));
 }
 
 std::vector<Write> batches_of(int producer, const Ids& sequences) {
@@ -150,8 +166,9 @@ void after_a_failback(Site& site) {
 const Subject kSubject("refused-batches",
                        {SCENARIO(topic_is_not_known_yet), SCENARIO(broker_does_not_lead_yet),
                         SCENARIO(too_few_replicas), SCENARIO(gap_is_still_reported),
-                        SCENARIO(former_leader_reports_no_gap), SCENARIO(after_a_restore),
-                        SCENARIO(after_a_promotion), SCENARIO(after_a_failback)});
+                        SCENARIO(former_leader_reports_no_gap),
+                        SCENARIO(batch_overtakes_one_that_the_former_leader_refused),
+                        SCENARIO(after_a_restore), SCENARIO(after_a_promotion), SCENARIO(after_a_failback)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::refused_batches
