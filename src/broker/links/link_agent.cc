@@ -65,6 +65,8 @@ LinkAgent::~LinkAgent() {
 
 void LinkAgent::follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors) {
   image_ = std::move(image);
+  // A shard does not begin a copy while the topic is in another state, even if no plan has seen that state.
+  if (mirrors_ != mirrors) std::ranges::fill(work_, nullptr);
   mirrors_ = std::move(mirrors);
   gaps_.follow(image_);
   plan_soon();

@@ -128,7 +128,11 @@ void Planner::mirror(const PlannedTopic& planned) {
   const SourceTopic& there = planned.there;
   std::optional<MirrorSettings> settings;
   if (there.configs) settings = settings_for(planned, wanted);
-  if (!is_ours || wanted != *record) plan_.records.emplace(planned.into, wanted);
+  // These states end within moments (promotion.h), and a record that is written later would bring them back.
+  const bool is_passing =
+      is_ours && topic &&
+      (record->state == MirrorTopicState::kReturning || record->state == MirrorTopicState::kRejoining);
+  if (!is_ours || (wanted != *record && !is_passing)) plan_.records.emplace(planned.into, wanted);
   if (!is_ours || !is_copied(record->state)) return;
 
   const std::optional<TopicStart> start = topic ? accounted_start(planned, *topic) : std::nullopt;
@@ -221,6 +225,7 @@ void Planner::offer_return(const PlannedTopic& planned, const control::TopicImag
                           there.partitions.size()));
   MirrorTopic record = record_for(planned, {});
   record.state = MirrorTopicState::kReturning;
+  if (here_.is_archived(topic.name)) record.own_id = topic.id;
   record.ends = std::move(way->ends);
   record.shifts = std::move(way->shifts);
   record.has_own_retention = source_.hold.has_value();  // it may have older records than the source
