@@ -20,9 +20,10 @@ std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline&
                                    OffsetRange expected = {INT64_MAX, 0});
 
 // Returns whether the archive lacks the mark that a leader stores when the topic is deleted. Versions that
-// stored no start marks stored no such mark either.
+// stored no start marks stored no such mark either. A partition without any object may have lost its leader
+// before its first upload.
 inline bool lacks_end_mark(const SegmentListing& stored) {
-  return stored.has_marked_start() && !stored.last_end;
+  return (stored.has_marked_start() || stored.objects.empty()) && !stored.last_end;
 }
 
 // Returns the parts of `ranges` that are in none of `others`.

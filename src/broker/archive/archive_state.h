@@ -20,8 +20,9 @@ class ArchiveState {
   // ---- any thread
 
   void note_change() { keeping_.run_after(service_.interval); }
-  // Records were deleted, which a recovery must not bring back. Other partitions often follow.
-  void note_deletion() {
+  // Records were deleted, which a recovery must not bring back, or a topic is new. Other partitions often
+  // follow.
+  void note_important_change() {
     keeping_.run_after(std::min(service_.interval.load(), std::chrono::milliseconds(1'000)));
   }
   void note_urgent_change() { keeping_.run_now(); }

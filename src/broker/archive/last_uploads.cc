@@ -60,19 +60,16 @@ Status LastUploads::store_manifest(const LastUpload& last, const archive::Archiv
   return service_.store->put(key, as_bytes(archive::to_json(manifest)));
 }
 
-// Returns whether the topic is in the archive. One that the store has not heard of gets there only if it has
-// records. Otherwise it would hide an earlier topic of its name.
+// Returns whether the topic is in the archive.
 Result<bool> LastUploads::keep_manifest(const LastUpload& last) {
   const archive::PartitionAddress& address = last.address;
+  if (has_manifest_ && has_manifest_->first == address.topic_id) return has_manifest_->second;
   const bool is_described = last.manifest.partitions > 0;
-  const bool may_be_first = is_described && last.task.archived < last.task.upload.offsets.until;
-  if (has_manifest_ && has_manifest_->first == address.topic_id && (has_manifest_->second || !may_be_first))
-    return has_manifest_->second;
   archive::ObjectStore& store = *service_.store;
   TRIBUTARY_ASSIGN(const auto stored,
                    archive::read_topic(store, address.cluster_id, address.topic, address.topic_id));
-  const bool is_archived = stored.written > 0 || may_be_first;
-  if (is_archived && is_described) TRIBUTARY_TRY(store_manifest(last, stored));
+  const bool is_archived = stored.written > 0 || is_described;
+  if (is_described) TRIBUTARY_TRY(store_manifest(last, stored));
   // DepartedTopics marks only the topics that it finds in the store.
   if (is_archived && stored.written == 0)
     TRIBUTARY_TRY(

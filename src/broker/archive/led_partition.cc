@@ -136,7 +136,7 @@ void LedPartition::on_progress(replica::Partition& partition, replica::ProgressH
   const uint64_t seen = partition.bytes_for(hook);
   upload_.on_committed(seen - std::exchange(hook.seen_bytes, seen));
   if (std::exchange(log_start_, log().start_offset()) != log().start_offset() && !upload_.options().is_tiered)
-    shard_.archive().service().state->note_deletion();
+    shard_.archive().service().state->note_important_change();
   // Records that need a new schema may be uploaded at any moment.
   if (shard_.node().schemas.known != nullptr && wire::holds_schemas(partition.name().topic)) upload_.flush();
   if (partition.urgent_deletion_end() > deletion_end_) {

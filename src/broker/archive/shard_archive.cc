@@ -198,6 +198,9 @@ void ShardArchive::update_upload(replica::Partition& partition) {
   partition.keep_tombstones_for_archive(0);
   auto led = std::make_unique<LedPartition>(shard_, partition, ++terms_, options);
   if (!led->upload().next()) find_age_later(led->place());
+  // Without its manifest, a restore would take an earlier topic of this name for the newest.
+  if (partition.name().partition == 0 && partition.log().end_offset() == 0)
+    service_.state->note_important_change();
   partitions_[key_of(partition)] = std::move(led);
 }
 

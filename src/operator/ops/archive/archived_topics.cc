@@ -32,7 +32,7 @@ void note_others(Session& session, const std::string& topic, const std::vector<S
     }
     const TimestampMs until = one.stored_until;
     std::string records = until > 0 ? ", with records until " + to_rfc3339(until) : "";
-    if (until == 0) records = ", without records";
+    if (until == 0) records = ", without archived records";
     if (!one.unfinished_copy_of.empty()) records = ", an unfinished restore";
     session.report.warn(
         fmt::format("{}: the archive also has {} topic with this name{}; --topic-id {} selects it", topic,
