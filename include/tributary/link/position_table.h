@@ -34,8 +34,6 @@ class KeptOffsets {
 
 class PositionTable {
  public:
-  static constexpr size_t kGenerations = 4;  // how many topics of one name it remembers
-
   struct Stream {
     Uuid topic_id;
     Offset next;

@@ -7,6 +7,7 @@ namespace {
 
 constexpr size_t kMostRuns = 4096;  // for all sources of a partition
 constexpr size_t kLeastRuns = 32;   // of each, however many there are
+constexpr size_t kGenerations = 4;
 
 }  // namespace
 

@@ -5,7 +5,6 @@
 #include "copy.h"
 #include "erased_keys.h"
 #include "tributary/link/gather_source.h"
-#include "tributary/link/position_table.h"
 
 namespace tributary::audit {
 namespace {
@@ -218,13 +217,16 @@ Offset GatheredCopy::check_unrelated(Offset from) {
     if (stream.shared > 0) known.push_back(stream.read());
   }
   if (known.empty()) return from;
-  const bool is_cut_short = lineage_.size() >= link::kMostAncestors ||
-                            (!route_.scope.is_deep && known.size() >= link::PositionTable::kGenerations);
+  const bool needs_deep =
+      !route_.scope.is_deep && lineage_.size() > 1 && flow_.start.kind == link::StartAt::Kind::kEarliest;
+  const bool is_cut_short = needs_deep || lineage_.size() >= link::kMostAncestors;
   const Offset first_known = std::max(from, began());
   for (const Range& part : without(judged().within({is_cut_short ? from : first_known, INT64_MAX}), known))
     report(Kind::kUnchecked, Stage::kLink, part,
-           "the source topic has been replaced too often to trace these offsets; try --deep, or verify only "
-           "later records with --from");
+           fmt::format(
+               "the source topic has been replaced too often to trace these offsets; {}verify only later "
+               "records with --from",
+               needs_deep ? "try --deep, or " : ""));
   return is_cut_short ? first_known : from;
 }
 
