@@ -17,8 +17,10 @@ bool is_way_back(const std::string& topic, const std::string& into, const LinkEn
                  const LinkEnd& target) {
   const link::MirrorTopic* copy = source.mirrors.find(topic);
   const std::string& here = target.metadata.cluster_id;
-  return copy != nullptr && (copy->cluster_id == here || std::ranges::count(copy->origins, here) != 0) &&
-         (target.mirrors.find(into) == nullptr || target.metadata.find(into) == nullptr) &&
+  if (copy == nullptr) return false;
+  const bool is_from_here = copy->cluster_id == here || std::ranges::count(copy->origins, here) != 0 ||
+                            std::ranges::count(copy->ancestors, here, &link::Ancestor::cluster_id) != 0;
+  return is_from_here && (target.mirrors.find(into) == nullptr || target.metadata.find(into) == nullptr) &&
          std::ranges::count(source.described.topics, topic, &platform::Declaration::name) == 0;
 }
 
