@@ -61,8 +61,9 @@ Result<bool> becomes_mirror(Session& session, const RestoreOrder& order) {
   const auto link = std::ranges::find(links, before->link, &LinkStatus::name);
   if (link != links.end() && link->state != "deleted") {
     session.report.note(
-        fmt::format("{} was a mirror of link {}, so it remains read-only and continues copying", order.into,
-                    before->link));
+        fmt::format("{0} was a mirror of link {1}, so it remains read-only. After the restore, check with "
+                    "'tributary link describe {1}' that the link copies it again",
+                    order.into, before->link));
     return true;
   }
   session.report.warn(
