@@ -324,8 +324,10 @@ void Planner::feed_mirror(const PlannedTopic& planned, const control::TopicImage
                           const MirrorTopic& record, const TopicStart& start) {
   const SourceTopic& there = planned.there;
   if (topic.partitions.size() > there.partitions.size())
-    refuse(planned.into, fmt::format("it has {} partitions here, but only {} at the source",
-                                     topic.partitions.size(), there.partitions.size()));
+    refuse(planned.into,
+           fmt::format(
+               "it has {} partitions here, but only {} at the source; add partitions to the source topic",
+               topic.partitions.size(), there.partitions.size()));
   if (topic.partitions.size() < there.partitions.size())
     plan_.partitions.emplace(planned.into, static_cast<int32_t>(there.partitions.size()));
   refuse_leaderless(topic);

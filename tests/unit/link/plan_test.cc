@@ -282,7 +282,10 @@ TEST_F(PlanTest, Partitions_FollowTheSource) {
   EXPECT_EQ(fewer.feeds.size(), 1u) << "those that are there do not wait";
   source_.topics["t"].partitions.clear();
   const Plan more = plan();
-  EXPECT_THAT(more.refused, ElementsAre(Pair("t", "it has 1 partitions here, but only 0 at the source")));
+  EXPECT_THAT(
+      more.refused,
+      ElementsAre(Pair(
+          "t", "it has 1 partitions here, but only 0 at the source; add partitions to the source topic")));
   EXPECT_THAT(more.feeds, IsEmpty());
 }
 

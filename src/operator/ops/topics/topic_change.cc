@@ -198,8 +198,7 @@ Result<std::vector<TopicOutcome>> topic_add_partitions(Session& session,
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, false));
   std::vector<TopicOutcome> outcomes;
   if (found.topics.empty()) return outcomes;
-  if (options.dry_run)
-    note_mirrors(session, found, "would be degraded until its source has as many partitions");
+  note_mirrors(session, found, "is degraded while the mirror has more partitions than its source");
   wire::CreatePartitionsRequest request;
   request.timeout_ms = session.cluster().timeout_ms();
   request.validate_only = options.dry_run;
