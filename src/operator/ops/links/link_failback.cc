@@ -24,6 +24,13 @@ std::string doubt_about(const LinkStatus& link) {
                      link.reason);
 }
 
+void report_refused(Session& session, const LinkStatus& link) {
+  for (const LinkReturn& offer : link.returns) {
+    if (offer.record.text.empty())
+      session.report.failure(offer.topic, "cannot become a mirror again: " + offer.reason);
+  }
+}
+
 Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
                                        const LinkFailbackOptions& options) {
   std::vector<LinkReturn> chosen;
@@ -47,14 +54,14 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
     if (!options.topics.empty()) break;
     if (offer.reason.empty()) {
       chosen.push_back(offer);
-    } else {
+    } else if (!offer.record.text.empty()) {
       session.report.note(fmt::format("{} is unchanged: {}", offer.topic, offer.reason));
     }
   }
-  if (chosen.empty())
-    return fail(Errc::kNotFound, fmt::format("link {} has no topic that can become a mirror again{}",
-                                             link.name, doubt_about(link)));
-  return chosen;
+  if (!chosen.empty()) return chosen;
+  report_refused(session, link);
+  return fail(Errc::kNotFound, fmt::format("link {} has no topic that can become a mirror again{}", link.name,
+                                           doubt_about(link)));
 }
 
 // Waits until the coordinator has read the source's trims again. Those that it has read before this call
@@ -268,6 +275,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
   note_compacted_topics(session, cuts);
   TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
+  if (options.topics.empty()) report_refused(session, link);
   std::vector<std::string> topics(returns.size());
   std::ranges::transform(returns, topics.begin(), &LinkReturn::topic);
   note_uncopied_groups(session, link, topics);
