@@ -45,9 +45,18 @@ const SchemaVersion* find_unchecked(const Versions& ours, const Versions& theirs
                                                                                              : nullptr;
 }
 
+// The list of schemas leaves out the subjects that the caller may not read.
+Status check_readable(Session& session, const std::string& subject) {
+  const auto latest = ask_registry(session.registry(), {"GET", version_path(subject, -1)});
+  if (latest || latest.error().code == Errc::kNotFound) return {};
+  return tl::unexpected(latest.error());
+}
+
 Status compare_subjects(Session& session, const std::string& own, const std::string& linked) {
   TRIBUTARY_ASSIGN(const Versions ours, ask_versions(session, own));
   TRIBUTARY_ASSIGN(const Versions theirs, ask_versions(session, linked));
+  if (ours.empty()) TRIBUTARY_TRY(check_readable(session, own));
+  if (theirs.empty()) TRIBUTARY_TRY(check_readable(session, linked));
   const SchemaVersion* unchecked = find_unchecked(ours, theirs);
   if (unchecked == nullptr) return {};
   session.report.warn_last(fmt::format(

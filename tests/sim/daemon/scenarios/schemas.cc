@@ -399,6 +399,23 @@ void promotion_reports_versions_that_were_never_compared(Site& site) {
   EXPECT(says(region.attempt("link failover central"), 0, {"new versions of orders-value"}));
 }
 
+void failback_reports_subjects_that_it_may_not_compare(Site& site) {
+  Platform platform(site);
+  platform.use_acls();
+  begin(platform);
+  const int first = register_schema(site, 1, "orders-value", 1);
+  EVENTUALLY(number_of_schema(site, 4, first) == 1);
+  const Operator region = platform.at("eu");
+  promote(platform.at("central"), "eu");
+  const int in_centre = register_schema(site, 4, "eu.orders-value", 2);
+  region.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(number_of_schema(site, 1, in_centre) == 2 && region.attempt("link failback central --dry-run"));
+  EXPECT(!has(region.attempt("link failback central --dry-run").errors, "cannot determine"));
+  region.tool(
+      "acl add User:ANONYMOUS -o read -o write -t @schema: -t orders -t eu.orders --prefix --deny --force");
+  EVENTUALLY(says(region.attempt("link failback central --dry-run"), 0, {"cannot determine whether both"}));
+}
+
 void link_that_may_only_describe_the_schemas_copies_the_records(Site& site) {
   site[7].settings.insert(
       {{"schema.registry.listen", ""},
@@ -477,6 +494,7 @@ const Subject kSubject("schemas", {SCENARIO(writers_on_all_brokers_with_kills),
                                    SCENARIO(replay_compares_keys_by_their_schema),
                                    SCENARIO(subjects_follow_a_failover_and_back),
                                    SCENARIO(promotion_reports_versions_that_were_never_compared),
+                                   SCENARIO(failback_reports_subjects_that_it_may_not_compare),
                                    SCENARIO(second_failover_adopts_new_subjects),
                                    SCENARIO(failback_reports_versions_that_were_never_compared),
                                    SCENARIO(link_does_not_wait_for_the_own_schemas),
