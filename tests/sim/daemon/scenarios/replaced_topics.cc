@@ -48,6 +48,8 @@ class Orders : public Platform {
     await_promotion(eu_, "central");
     EVENTUALLY(centre_.attempt("link failback eu --topic eu.orders"));
     eu_.tool("link delete central");
+    write();
+    for (int node = 1; node <= 6; ++node) EXPECT(!has(site_.log(node), "mirror -> returning"));
   }
 
   // Returns how many records of the aggregate were left unchecked.
@@ -124,6 +126,70 @@ void source_has_forgotten_its_first_topics(Site& site) {
   EXPECT(orders.audit() > 0);
 }
 
+// Unrelated topics take some of the places that the aggregate has for the topics of a name.
+void source_is_also_created_anew(Site& site) {
+  Orders orders(site, 500);
+  const Operator eu = orders.at("eu");
+  for (int step = 0; step < 4; ++step) {
+    orders.restore_source();
+    orders.write();
+  }
+  const std::string id = eu.json("topic describe orders").at(0).at("topic_id");
+  eu.tool("topic delete orders");
+  for (int other = 0; other < 2; ++other) {
+    EVENTUALLY(eu.attempt("topic create orders -p 1"));
+    eu.produce("orders", {"other"});
+    os::sleep(10 * kSecond);
+    eu.tool("topic delete orders");
+  }
+  eu.tool("restore orders --topic-id={} --wait", id);
+  eu.produce("orders", Range{50, 80});  // verify looks at the last few offsets
+  os::sleep(kSecond);
+  orders.deploy("central");  // a new leader writes a position that names only the topics that it remembers
+  os::sleep(10 * kSecond);
+  const std::string findings = orders.run("verify").errors;
+  EXPECT(has(findings, "try --deep") && !has(findings, "log starts after"));
+}
+
+// The state changes twice before the link plans again, so its plan stays the same.
+void mirror_returns_for_a_moment(Site& site) {
+  Orders orders(site, 500);
+  const Operator centre = orders.at("central");
+  const std::string key = "tributary.mirror.eu.orders";
+  for (int round = 0; round < 5; ++round) {
+    os::sleep(kSecond);
+    const std::string text = centre.tool("config get --broker-defaults {}", key);
+    Json record = Json::parse(text.substr(text.find('{'), text.find("}  ") - text.find('{') + 1));
+    const std::string before = record.dump();
+    record["state"] = "returning";
+    record["ends"] = {10 * (round + 1)};
+    for (const std::string& value : {record.dump(), before})
+      centre.tool("config set --broker-defaults '{}={}'", key, value);
+    os::sleep(kSecond);
+    orders.write();
+  }
+}
+
+void leader_dies_before_its_first_upload(Site& site) {
+  use_bucket(site, "orders");
+  site.settings["tributary.archive.interval.ms"] = "3600000";
+  site.form();
+  const int lost = site.create_led_by("orders", 1);
+  for (const int partition : {0, 1, 2}) site.produce("orders", Range{0, 10}, partition);
+  bucket().gate = [lost](std::string_view method, const std::string& key) {
+    const bool is_refused = method == "PUT" && has(key, "/orders/") && has(key, fmt::format("/{}/", lost));
+    return is_refused ? fail(Errc::kDenied, "denied") : Status();
+  };
+  site.tool("topic delete orders");
+  os::sleep(kSecond);
+  site.kill({1});
+  admit_all();
+  site.start({1});
+  site.wait_until_healthy();
+  EXPECT(says(site.attempt("restore orders --wait"), 1,
+              {fmt::format("orders partition {}: the archive may have a gap", lost)}));
+}
+
 void stray_mirror_prevents_a_failback(Site& site) {
   const Orders orders(site, 500);
   orders.leave_a_stray_mirror();
@@ -150,10 +216,83 @@ void topic_is_deleted_before_its_first_upload(Site& site) {
   EXPECT(has(site.tool("topic describe orders"), "1000100"));
 }
 
-const Subject kSubject("replaced-topics", {SCENARIO(with_frequent_uploads), SCENARIO(with_rare_uploads),
-                                           SCENARIO(source_has_forgotten_its_first_topics),
-                                           SCENARIO(stray_mirror_prevents_a_failback),
-                                           SCENARIO(topic_is_deleted_before_its_first_upload)});
+void only_broker_dies_before_the_first_upload(Site& site) {
+  use_bucket(site, "orders");
+  site.settings["tributary.archive.interval.ms"] = "3600000";
+  site.start_alone();
+  for (const bool dies : {false, true}) {
+    site.tool("topic create orders -p 1");
+    site.produce("orders", Range{0, 10});
+    os::sleep(2 * kSecond);
+    if (dies)
+      bucket().gate = [](std::string_view method, const std::string&) {
+        return method == "PUT" ? fail(Errc::kDenied, "denied") : Status();
+      };
+    site.tool("topic delete orders");
+    os::sleep(kSecond);
+  }
+  site.kill({1});
+  admit_all();
+  site.start_alone();
+  EVENTUALLY(has(site.attempt("restore orders --dry-run").errors, "the archive also has a newer topic"));
+}
+
+void promoted_mirror_is_restored(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.description["links"].push_back(Json::parse(R"({"from": "central", "to": "eu",
+      "flows": [{"name": "back", "topics": "{cluster}.orders", "into": "{link}.{topic}"}]})"));
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.produce("orders", Range{0, 10});
+  centre.expect_records("eu.orders", Range{0, 10});
+  centre.tool("link promote eu --topic eu.orders");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  EVENTUALLY(eu.attempt("link failback central"));
+  centre.tool("topic delete eu.orders");
+  os::sleep(kSecond);
+  centre.tool("restore eu.orders --wait");
+  centre.produce("eu.orders", Range{10, 20});
+  eu.expect_records("orders", Range{0, 20});
+  const Outcome status = platform.run("status");
+  EXPECT(!has(status.output + status.errors, "does not copy eu.orders"));
+}
+
+void failback_leaves_a_topic_behind(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"].push_back({{"name", "more"}, {"topics", "bids"}, {"into", "eu.bids"}});
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  centre.tool("link failover eu");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  eu.tool("topic add-partitions bids -n 1");
+  eu.tool("link create central --source {} --topic eu.orders --topic eu.bids", site.address(4));
+  EVENTUALLY(has(eu.attempt("link failback central --dry-run").output, "orders"));
+  EXPECT(
+      says(eu.attempt("link failback central"), 1, {"bids: cannot become a mirror again", "3 partitions"}));
+  centre.produce("eu.orders", Range{0, 10});
+  eu.expect_records("orders", Range{0, 10});
+}
+
+void mirror_gets_too_many_partitions(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator centre = platform.at("central");
+  EXPECT(says(centre.attempt("topic add-partitions eu.orders -n 1"), 0, {"eu.orders is a mirror"}));
+  EVENTUALLY(has(centre.attempt("link describe eu").output, "add partitions to the source topic"));
+  platform.at("eu").tool("topic add-partitions orders -n 1");
+  EVENTUALLY(!has(centre.attempt("link describe eu").output, "degraded"));
+}
+
+const Subject kSubject("replaced-topics",
+                       {SCENARIO(with_frequent_uploads), SCENARIO(with_rare_uploads),
+                        SCENARIO(source_has_forgotten_its_first_topics),
+                        SCENARIO(stray_mirror_prevents_a_failback), SCENARIO(source_is_also_created_anew),
+                        SCENARIO(mirror_returns_for_a_moment), SCENARIO(leader_dies_before_its_first_upload),
+                        SCENARIO(topic_is_deleted_before_its_first_upload),
+                        SCENARIO(only_broker_dies_before_the_first_upload),
+                        SCENARIO(promoted_mirror_is_restored), SCENARIO(failback_leaves_a_topic_behind),
+                        SCENARIO(mirror_gets_too_many_partitions)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::replaced_topics
