@@ -42,8 +42,10 @@ struct LinkReturn {  // a topic that can become a mirror of its promoted copy, o
   // the source. Zeros at the end are left out. Only the link's coordinator knows this.
   std::optional<std::vector<int64_t>> trimmed = {};
   std::optional<int64_t> trimmed_age_ms = {};  // how long ago the source was asked for them
+  bool is_blocked = false;                     // its copy has been promoted, but it cannot become a mirror
 
   void fields(auto& f) {
+    if (f.has(is_blocked)) f("blocked", is_blocked);
     f("reason", reason);
     if (f.has(!record.text.empty())) f("record", record);
     f("topic", topic);

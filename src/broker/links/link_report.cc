@@ -134,7 +134,10 @@ reports::LinkPartition to_told(const CopyReport& copy) {
 reports::LinkReturn to_told(const LinkReport& link, const std::string& topic,
                             Result<link::MirrorTopic> offered) {
   constexpr size_t kMostTrims = 750;  // they must fit into one part together with the record
-  if (!offered) return {topic, offered.error().message};
+  // kBusy: the source's topic is still a mirror, so nothing has failed over.
+  if (!offered)
+    return {
+        .topic = topic, .reason = offered.error().message, .is_blocked = offered.error().code != Errc::kBusy};
   std::string reason = std::exchange(offered->reason, {});
   reports::LinkReturn told{topic, std::move(reason), {link::to_json(*offered)}};
   if (const auto trims = link.trims.find(topic); trims != link.trims.end()) {

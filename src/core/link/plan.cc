@@ -210,8 +210,8 @@ void Planner::leave_out(const PlannedTopic& planned) {
     wait_for(into, why);
     return refuse(into, why);
   }
-  plan_.returns.emplace(into, fail(Errc::kInvalidArgument,
-                                   "it is still a mirror in the source cluster; promote it there first"));
+  plan_.returns.emplace(
+      into, fail(Errc::kBusy, "it is still a mirror in the source cluster; promote it there first"));
   const MirrorTopic* record = here_.mirrors.find(into);
   if (record == nullptr || record->link != link_.name || !is_copied(record->state)) return;
   const auto& copy = planned.there.mirror;

@@ -24,10 +24,9 @@ std::string doubt_about(const LinkStatus& link) {
                      link.reason);
 }
 
-void report_refused(Session& session, const LinkStatus& link) {
+void report_blocked(Session& session, const LinkStatus& link) {
   for (const LinkReturn& offer : link.returns) {
-    if (offer.record.text.empty())
-      session.report.failure(offer.topic, "cannot become a mirror again: " + offer.reason);
+    if (offer.is_blocked) session.report.failure(offer.topic + " is unchanged", offer.reason);
   }
 }
 
@@ -54,12 +53,12 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
     if (!options.topics.empty()) break;
     if (offer.reason.empty()) {
       chosen.push_back(offer);
-    } else if (!offer.record.text.empty()) {
+    } else if (!offer.is_blocked) {
       session.report.note(fmt::format("{} is unchanged: {}", offer.topic, offer.reason));
     }
   }
   if (!chosen.empty()) return chosen;
-  report_refused(session, link);
+  report_blocked(session, link);
   return fail(Errc::kNotFound, fmt::format("link {} has no topic that can become a mirror again{}", link.name,
                                            doubt_about(link)));
 }
@@ -141,7 +140,10 @@ Status check_trims(Session& session, const LinkReturn& offer, const std::vector<
     return {};
   }
   session.report.offer_force();
-  return fail(Errc::kDenied, fmt::format("{}. Nothing was changed. {}", risk->loss, risk->remedy));
+  return fail(
+      Errc::kDenied,
+      fmt::format("{}. Nothing was changed. {}{}", risk->loss, risk->remedy,
+                  options.topics.empty() ? ". To fail back only other topics, name them with --topic" : ""));
 }
 
 Result<Offset> offset_in(const OffsetList& list, const PartitionId& id, std::string_view which) {
@@ -275,7 +277,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
   note_compacted_topics(session, cuts);
   TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
-  if (options.topics.empty()) report_refused(session, link);
+  if (options.topics.empty()) report_blocked(session, link);
   std::vector<std::string> topics(returns.size());
   std::ranges::transform(returns, topics.begin(), &LinkReturn::topic);
   note_uncopied_groups(session, link, topics);
