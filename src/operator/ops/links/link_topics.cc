@@ -202,6 +202,11 @@ Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopi
   if (!done) return done;
   std::vector<std::string> topics;
   for (const MirrorChange& mirror : done->mirrors) topics.push_back(mirror.topic);
+  for (const LinkTopic& stuck : link.topics) {
+    if (std::ranges::count(topics, stuck.name) > 0)
+      session.report.warn_last(
+          fmt::format("the promotion of {} waits until this is resolved: {}", stuck.name, stuck.reason));
+  }
   note_uncopied_groups(session, link, topics);
   note_diverged_subjects(session, link, sources_of(link, *done));
   return done;
