@@ -19,6 +19,14 @@ bool is_mirrored_again(const Side& source, const std::string& name, const report
   return record && !has_left_its_source(record->state) && lives_on(source, name, record->topic_id);
 }
 
+// Links do not copy records back to the cluster that they came from.
+bool was_mirror_of(const Side& target, const reports::StoredTopic& topic) {
+  const auto record = link::parse_mirror_topic(topic.record);
+  const std::string& id = target.metadata().cluster_id;
+  return record && record->link != link::kArchiveLink && !has_left_its_source(record->state) &&
+         (record->cluster_id == id || std::ranges::count(record->origins, id) > 0);
+}
+
 // A later topic of its name was restored from it. A failback has then replaced that one's ancestors.
 bool has_successor(const std::vector<reports::StoredTopic>& all, const reports::StoredTopic& topic) {
   return std::ranges::any_of(all, [&](const reports::StoredTopic& other) {
@@ -68,7 +76,8 @@ Status add_unseen(Route& route, const FlowPatterns& patterns, const Subject& lin
     for (const reports::StoredTopic& topic : stored) {
       const Uuid id = Uuid::parse(topic.id).value_or(Uuid{});
       if (lives_on(source, name, id) || is_mirrored_again(source, name, topic) ||
-          has_successor(stored, topic) || !topic.unfinished_copy_of.empty())
+          was_mirror_of(route.target, topic) || has_successor(stored, topic) ||
+          !topic.unfinished_copy_of.empty())
         continue;
       for (const OwedTopic& owed : selected) {
         const auto since = owed_since(route, link.link, owed);
@@ -129,6 +138,15 @@ bool is_still_owed(const Route& route, const OwedTopic& owed, const link::Genera
           route.target.topic(owed.into) != nullptr);
 }
 
+std::string how_to_restore(const Subject& subject, bool can_continue) {
+  const std::string command =
+      fmt::format("tributary restore {} --topic-id {}", subject.topic, subject.topic_id.to_string());
+  if (can_continue) return fmt::format("After '{}' in {}, the link copies them", command, subject.cluster);
+  return fmt::format(
+      "'{} --into NAME' in {} restores them, but a flow that selects NAME copies its earlier records again",
+      command, subject.cluster);
+}
+
 Status check_gone_partition(Route& route, const GoneTopic& gone, const Subject& subject) {
   const auto report = [&](Range offsets, std::string reason) {
     if (!offsets.empty())
@@ -146,8 +164,9 @@ Status check_gone_partition(Route& route, const GoneTopic& gone, const Subject& 
   if (last && gone.owed.flow->end == last->done_until) return {};
   const Offset start = std::max<Offset>(gone.generation.start_of(static_cast<size_t>(subject.partition)), 0);
   Offset read = last ? last->next : start;
-  if (const link::MirrorTopic* mirror = route.target.mirror(subject.into);
-      mirror != nullptr && mirror->topic_id == subject.topic_id) {
+  const link::MirrorTopic* mirror = route.target.mirror(subject.into);
+  const bool is_mirrored = mirror != nullptr && mirror->topic_id == subject.topic_id;
+  if (is_mirrored) {
     TRIBUTARY_ASSIGN(const Offset mirrored, mirrored_end(route, subject));
     read = std::max(read, mirrored);
   }
@@ -163,10 +182,10 @@ Status check_gone_partition(Route& route, const GoneTopic& gone, const Subject& 
     return fail(Errc::kNotFound, fmt::format("the source has deleted the topic with the ID {}, and no "
                                              "archive shows whether it had records from offset {} on; {}",
                                              subject.topic_id.to_string(), read, way_out));
-  report({read, *end}, fmt::format("the source deleted the topic before the link had read these records. "
-                                   "'tributary restore {} --topic-id {} --into NAME' in {} restores them, "
-                                   "but a flow that selects NAME copies its earlier records again; {}",
-                                   subject.topic, subject.topic_id.to_string(), subject.cluster, way_out));
+  const bool can_continue = route.source.topic(subject.topic) == nullptr && (last || is_mirrored);
+  report({read, *end},
+         fmt::format("the source deleted the topic before the link had read these records. {}; {}",
+                     how_to_restore(subject, can_continue), way_out));
   return {};
 }
 

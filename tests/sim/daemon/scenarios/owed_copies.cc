@@ -349,7 +349,12 @@ void source_of_a_mirror_is_deleted_early(Site& site) {
   platform.eu.produce("orders", Range{10, 12});
   platform.eu.tool("topic delete orders");
   platform.set_link("resume");
-  EXPECT(says(platform.run("verify"), 1, {"orders-0: missing offsets 10 to 11"}));
+  const Outcome loss = platform.run("verify");
+  EXPECT(says(loss, 1, {"orders-0: missing offsets 10 to 11", "'tributary restore orders --topic-id"}));
+  EXPECT(!has(loss.errors, "--into"));
+  platform.eu.tool("restore orders --wait");
+  platform.centre.expect_records("eu.orders", Range{0, 12});
+  EVENTUALLY(platform.run("verify"));
 }
 
 void records_expire_while_their_mirror_has_another_topic(Site& site) {

@@ -237,12 +237,32 @@ void only_broker_dies_before_the_first_upload(Site& site) {
   EVENTUALLY(has(site.attempt("restore orders --dry-run").errors, "the archive also has a newer topic"));
 }
 
-void promoted_mirror_is_restored(Site& site) {
-  Platform platform(site);
+void begin_with_a_link_back(Platform& platform) {
   platform.use_archive();
   platform.description["links"].push_back(Json::parse(R"({"from": "central", "to": "eu",
       "flows": [{"name": "back", "topics": "{cluster}.orders", "into": "{link}.{topic}"}]})"));
   platform.begin();
+}
+
+// The new mirror waits for a restore, so nothing in the centre continues the deleted one.
+void link_back_does_not_owe_a_deleted_mirror(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1]["retention_ms"] = -1;
+  begin_with_a_link_back(platform);
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.produce("orders", Range{0, 10});
+  centre.expect_records("eu.orders", Range{0, 10});
+  platform.wait_until_archived("central");
+  eu.tool("topic trim-prefix orders -p 0 -o 3 --no-confirm");
+  centre.tool("topic delete eu.orders");
+  EVENTUALLY(has(platform.run("status").errors, "tributary restore eu.orders"));
+  os::sleep(3 * kSecond);
+  EXPECT(platform.run("verify", "--output json").json().at("missing") == 0);
+}
+
+void promoted_mirror_is_restored(Site& site) {
+  Platform platform(site);
+  begin_with_a_link_back(platform);
   const Operator eu = platform.at("eu"), centre = platform.at("central");
   eu.produce("orders", Range{0, 10});
   centre.expect_records("eu.orders", Range{0, 10});
@@ -268,10 +288,22 @@ void failback_leaves_a_topic_behind(Site& site) {
   eu.tool("topic add-partitions bids -n 1");
   eu.tool("link create central --source {} --topic eu.orders --topic eu.bids", site.address(4));
   EVENTUALLY(has(eu.attempt("link failback central --dry-run").output, "orders"));
-  EXPECT(
-      says(eu.attempt("link failback central"), 1, {"bids: cannot become a mirror again", "3 partitions"}));
+  EXPECT(says(eu.attempt("link failback central"), 1, {"bids is unchanged", "3 partitions"}));
   centre.produce("eu.orders", Range{0, 10});
   eu.expect_records("orders", Range{0, 10});
+}
+
+void failback_ignores_topics_that_did_not_fail_over(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.tool("topic create jobs -p 1");
+  centre.tool("link create more --source {} --topic jobs", site.address(1));
+  EVENTUALLY(centre.attempt("topic describe jobs"));
+  centre.tool("link failover eu");
+  eu.tool("link create central --source {} --topic eu.orders --topic jobs", site.address(4));
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"jobs is unchanged"}));
+  EXPECT(says(eu.attempt("link failback central"), 0, {"jobs is unchanged"}));
 }
 
 void mirror_gets_too_many_partitions(Site& site) {
@@ -280,6 +312,8 @@ void mirror_gets_too_many_partitions(Site& site) {
   const Operator centre = platform.at("central");
   EXPECT(says(centre.attempt("topic add-partitions eu.orders -n 1"), 0, {"eu.orders is a mirror"}));
   EVENTUALLY(has(centre.attempt("link describe eu").output, "add partitions to the source topic"));
+  EXPECT(
+      says(centre.attempt("link promote eu --dry-run"), 0, {"promotion of eu.orders", "2 partitions here"}));
   platform.at("eu").tool("topic add-partitions orders -n 1");
   EVENTUALLY(!has(centre.attempt("link describe eu").output, "degraded"));
 }
@@ -291,8 +325,10 @@ const Subject kSubject("replaced-topics",
                         SCENARIO(mirror_returns_for_a_moment), SCENARIO(leader_dies_before_its_first_upload),
                         SCENARIO(topic_is_deleted_before_its_first_upload),
                         SCENARIO(only_broker_dies_before_the_first_upload),
-                        SCENARIO(promoted_mirror_is_restored), SCENARIO(failback_leaves_a_topic_behind),
-                        SCENARIO(mirror_gets_too_many_partitions)});
+                        SCENARIO(promoted_mirror_is_restored),
+                        SCENARIO(link_back_does_not_owe_a_deleted_mirror),
+                        SCENARIO(failback_ignores_topics_that_did_not_fail_over),
+                        SCENARIO(failback_leaves_a_topic_behind), SCENARIO(mirror_gets_too_many_partitions)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::replaced_topics
