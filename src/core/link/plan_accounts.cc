@@ -34,6 +34,12 @@ void note_gone(Generation& one, bool is_hidden, TimestampMs now) {
   one.is_hidden = is_hidden;
 }
 
+// Copying has to begin again. If the link saw the topic's first records, a later start does not make it late.
+void forget_starts(Generation& one) {
+  if (one.starts && !one.began_late()) one.late_ms = 0;
+  one.starts.reset();
+}
+
 }  // namespace
 
 // A replay has its offsets in its definition, and records wait for their schemas anyway.
@@ -71,7 +77,7 @@ void Planner::open_account(const PlannedTopic& planned) {
   if (!there.id.is_zero()) present.topic_id = there.id;
   present.partitions = std::max(present.partitions, static_cast<int32_t>(there.partitions.size()));
   if (present.starts) present.starts->resize(static_cast<size_t>(present.partitions), 0);
-  if (!here_.image.find_topic(planned.into)) present.starts.reset();  // copying has to begin again
+  if (!here_.image.find_topic(planned.into)) forget_starts(present);
   present.gone_ms = 0;
   present.is_hidden = false;
   all.push_back(std::move(present));

@@ -260,6 +260,26 @@ void link_back_does_not_owe_a_deleted_mirror(Site& site) {
   EXPECT(platform.run("verify", "--output json").json().at("missing") == 0);
 }
 
+void mirror_of_a_trimmed_new_topic_is_restored(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1].update({{"topics", "orders|jobs"}, {"retention_ms", -1}});
+  platform.use_archive();
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.tool("topic create jobs -p 1");
+  eu.produce("jobs", Range{0, 10});
+  centre.expect_records("eu.jobs", Range{0, 10});
+  platform.wait_until_archived("central");
+  eu.tool("topic trim-prefix jobs -p 0 -o 3 --no-confirm");
+  centre.tool("topic delete eu.jobs");
+  EVENTUALLY(has(platform.run("status").errors, "tributary restore eu.jobs"));
+  EVENTUALLY(centre.attempt("restore eu.jobs --wait"));
+  eu.produce("jobs", Range{10, 20});
+  centre.expect_records("eu.jobs", Range{3, 20});
+  EXPECT(platform.run("verify", "--output json").json().at("missing") == 0);
+  EXPECT(!has(platform.run("status").errors, "first saw it"));
+}
+
 void promoted_mirror_is_restored(Site& site) {
   Platform platform(site);
   begin_with_a_link_back(platform);
@@ -318,17 +338,16 @@ void mirror_gets_too_many_partitions(Site& site) {
   EVENTUALLY(!has(centre.attempt("link describe eu").output, "degraded"));
 }
 
-const Subject kSubject("replaced-topics",
-                       {SCENARIO(with_frequent_uploads), SCENARIO(with_rare_uploads),
-                        SCENARIO(source_has_forgotten_its_first_topics),
-                        SCENARIO(stray_mirror_prevents_a_failback), SCENARIO(source_is_also_created_anew),
-                        SCENARIO(mirror_returns_for_a_moment), SCENARIO(leader_dies_before_its_first_upload),
-                        SCENARIO(topic_is_deleted_before_its_first_upload),
-                        SCENARIO(only_broker_dies_before_the_first_upload),
-                        SCENARIO(promoted_mirror_is_restored),
-                        SCENARIO(link_back_does_not_owe_a_deleted_mirror),
-                        SCENARIO(failback_ignores_topics_that_did_not_fail_over),
-                        SCENARIO(failback_leaves_a_topic_behind), SCENARIO(mirror_gets_too_many_partitions)});
+const Subject kSubject(
+    "replaced-topics",
+    {SCENARIO(with_frequent_uploads), SCENARIO(with_rare_uploads),
+     SCENARIO(source_has_forgotten_its_first_topics), SCENARIO(stray_mirror_prevents_a_failback),
+     SCENARIO(source_is_also_created_anew), SCENARIO(mirror_returns_for_a_moment),
+     SCENARIO(leader_dies_before_its_first_upload), SCENARIO(topic_is_deleted_before_its_first_upload),
+     SCENARIO(only_broker_dies_before_the_first_upload), SCENARIO(promoted_mirror_is_restored),
+     SCENARIO(mirror_of_a_trimmed_new_topic_is_restored), SCENARIO(link_back_does_not_owe_a_deleted_mirror),
+     SCENARIO(failback_ignores_topics_that_did_not_fail_over), SCENARIO(failback_leaves_a_topic_behind),
+     SCENARIO(mirror_gets_too_many_partitions)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::replaced_topics
