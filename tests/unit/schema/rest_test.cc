@@ -281,6 +281,19 @@ TEST_F(RestTest, Rights_ToASubject_DoNotResolveItsReferences) {
   EXPECT_EQ(call("GET /schemas/ids/2?format=resolved"), 40301);
 }
 
+TEST_F(RestTest, CompleteList_IsDeniedIfItsContextHasAHiddenSubject) {
+  call.add("open", record_with({"x"}));
+  call.add(":.a:open", record_with({"x"}));
+  call.add(":.a:secret", record_with({"y"}));
+  call.rights.allows = [](Right, std::string_view subject) { return subject.ends_with("open"); };
+  EXPECT_EQ(call("GET /subjects?complete=true&subjectPrefix=o"), Json({"open"}));
+  // The answer does not depend on the rest of the prefix, so it cannot be used to guess names.
+  for (const char* prefix : {"", ":*:o", ":.a:", ":.a:s", ":.a:x"}) {
+    EXPECT_EQ(call(fmt::format("GET /subjects?complete=true&subjectPrefix={}", prefix)), 40301) << prefix;
+    EXPECT_FALSE(says("secret")) << call.message;
+  }
+}
+
 TEST_F(RestTest, Rights_HideAndProtectSubjects) {
   call.add("open", record_with({"x"}));
   call.add("part", record_with({"y"}, "Part"));

@@ -52,10 +52,14 @@ Answer<std::vector<VersionPtr>> listed_uses(const Exchange& exchange) {
   return uses;
 }
 
-// Without a prefix and a context, those of all contexts.
+bool asks_for_all_contexts(const Exchange& exchange) {
+  const std::string_view asked = exchange.option("subjectPrefix");
+  return asked.starts_with(kAnyContext) || (asked.empty() && exchange.context.empty());
+}
+
 std::vector<Store::Subject> subjects_with_prefix(const Exchange& exchange, Right right) {
   const std::string_view asked = exchange.option("subjectPrefix");
-  const bool is_anywhere = asked.starts_with(kAnyContext) || (asked.empty() && exchange.context.empty());
+  const bool is_anywhere = asks_for_all_contexts(exchange);
   const std::string prefix = is_anywhere ? "" : exchange.here(asked);
   const std::string_view start = asked.starts_with(kAnyContext) ? asked.substr(kAnyContext.size()) : "";
   std::vector<Store::Subject> subjects = exchange.store.subjects(prefix);
@@ -67,6 +71,18 @@ std::vector<Store::Subject> subjects_with_prefix(const Exchange& exchange, Right
   return subjects;
 }
 
+// Looks at whole contexts, so that the answer reveals no names.
+Answer<void> check_nothing_is_hidden(const Exchange& exchange) {
+  const std::string prefix = exchange.here(exchange.option("subjectPrefix"));
+  for (const Store::Subject& subject : exchange.store.subjects("")) {
+    if ((asks_for_all_contexts(exchange) || context_of(subject.name) == context_of(prefix)) &&
+        !exchange.rights.has(Right::kList, subject.name))
+      return refuse(kDenied,
+                    "you may not list all subjects; that needs DESCRIBE on each '@schema:' resource");
+  }
+  return {};
+}
+
 bool is_listed(const Exchange& exchange, bool is_live) {
   if (exchange.flag("deletedOnly")) return !is_live;
   return is_live || exchange.flag("deleted") || exchange.flag("deletedAsNegative");
@@ -75,6 +91,7 @@ bool is_listed(const Exchange& exchange, bool is_live) {
 }  // namespace
 
 Answer<Json> list_subjects(Exchange& exchange) {
+  if (exchange.flag("complete")) REST_TRY(check_nothing_is_hidden(exchange));
   Json names = Json::array();
   for (const Store::Subject& subject : subjects_with_prefix(exchange, Right::kList)) {
     if (is_listed(exchange, subject.is_live)) names.push_back(subject.name);

@@ -52,6 +52,13 @@ Status check_readable(Session& session, const std::string& subject) {
   return tl::unexpected(latest.error());
 }
 
+// The list of subjects leaves out those that the caller may not list.
+Status check_listable(Session& session, const std::string& context) {
+  const http::Parameters query = {{"subjectPrefix", context}, {"complete", "true"}};
+  TRIBUTARY_TRY(ask_registry(session.registry(), {"GET", "/subjects?" + http::encode_query(query)}));
+  return {};
+}
+
 Status compare_subjects(Session& session, const std::string& own, const std::string& linked) {
   TRIBUTARY_ASSIGN(const Versions ours, ask_versions(session, own));
   TRIBUTARY_ASSIGN(const Versions theirs, ask_versions(session, linked));
@@ -74,13 +81,13 @@ Status compare_all_subjects(Session& session, const std::string& link, const Sou
       TRIBUTARY_TRY(compare_subjects(session, schema::subject_of(topic, part),
                                      schema::linked_subject(link, schema::subject_of(source, part))));
   }
-  TRIBUTARY_ASSIGN(const auto subjects,
-                   ask_subjects(session.registry(), schema::linked_subject(link, ""), false));
+  const std::string context = schema::linked_subject(link, "");
+  TRIBUTARY_ASSIGN(const auto subjects, ask_subjects(session.registry(), context, false));
   for (const std::string& linked : subjects) {
     if (schema::topic_of(linked).empty())
       TRIBUTARY_TRY(compare_subjects(session, std::string(schema::split_subject(linked).name), linked));
   }
-  return {};
+  return check_listable(session, context);
 }
 
 }  // namespace

@@ -411,6 +411,13 @@ void failback_reports_subjects_that_it_may_not_compare(Site& site) {
   region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(number_of_schema(site, 1, in_centre) == 2 && region.attempt("link failback central --dry-run"));
   EXPECT(!has(region.attempt("link failback central --dry-run").errors, "cannot determine"));
+  const int of_record = register_schema(site, 4, "com.acme.Order", 3);
+  EVENTUALLY(number_of_schema(site, 1, of_record) == 3);
+  const std::string hidden = "User:ANONYMOUS -o all -t @schema::.central:com. --prefix --deny --force";
+  region.tool("acl add {}", hidden);
+  EVENTUALLY(says(region.attempt("link failback central --dry-run"), 0, {"may not list all subjects"}));
+  region.tool("acl remove {}", hidden);
+  EVENTUALLY(!has(region.attempt("link failback central --dry-run").errors, "cannot determine"));
   region.tool(
       "acl add User:ANONYMOUS -o read -o write -t @schema: -t orders -t eu.orders --prefix --deny --force");
   EVENTUALLY(says(region.attempt("link failback central --dry-run"), 0, {"cannot determine whether both"}));
