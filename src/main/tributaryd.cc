@@ -1,5 +1,4 @@
 // tributaryd: reads the configuration, starts the broker and its admin port, and waits for signals.
-#include <malloc.h>
 #include <pthread.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
@@ -16,6 +15,7 @@
 #include "safe_stop.h"
 #include "signals.h"
 #include "tributary/base/build_version.h"
+#include "tributary/base/freed_memory.h"
 #include "tributary/base/streams.h"
 #include "tributary/broker/adopt_check.h"
 #include "tributary/broker/broker.h"
@@ -69,14 +69,6 @@ int exit_code_of(const Error& error) {
   const bool lasts = error.code == Errc::kInvalidArgument || error.code == Errc::kUnsupported ||
                      error.code == Errc::kCorruption || error.code == Errc::kDenied;
   return lasts ? config::kExitConfigError : 1;
-}
-
-// Responses take some megabytes. By default free() returns that much to the kernel at once, and large fetches
-// spend half of their CPU time on getting new pages and clearing them.
-void keep_freed_memory() {
-  constexpr int kKept = 16 << 20;
-  mallopt(M_MMAP_THRESHOLD, kKept);
-  mallopt(M_TRIM_THRESHOLD, kKept);
 }
 
 // Raises the limit on open files to the hard limit. A partition needs several files, and a connection one.

@@ -1,8 +1,10 @@
 #include "shard/job_pool.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "tributary/base/assert.h"
+#include "tributary/base/freed_memory.h"
 #include "tributary/base/thread_priority.h"
 
 namespace tributary::broker {
@@ -63,13 +65,20 @@ void JobPool::run() {
   constexpr int kNiceness = 5;  // clients come first
   lower_thread_priority(kNiceness);
   Lock lock(mutex_);
+  bool has_worked = false;
   while (!is_stopped_) {
     Job* job = next_job();
-    if (job == nullptr) {
+    const bool is_due = job != nullptr && job->due_ <= Clock::now();
+    if (!is_due && std::exchange(has_worked, false)) {
+      lock.unlock();
+      release_freed_memory();
+      lock.lock();
+    } else if (job == nullptr) {
       changed_.wait(lock);
-    } else if (const Clock::time_point due = job->due_; due > Clock::now()) {
+    } else if (const Clock::time_point due = job->due_; !is_due) {
       changed_.wait_until(lock, due);
     } else {
+      has_worked = true;
       job->due_ = Clock::time_point::max();
       ++job->threads_;
       TRIBUTARY_ASSERT(busy_threads_ < threads_.size());

@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "tributary/base/freed_memory.h"
 #include "tributary/base/thread_priority.h"
 
 namespace tributary::admin {
@@ -43,6 +44,7 @@ void Workers::work() {
     std::exchange(job, nullptr)();
     lock.lock();
   }
+  release_freed_memory();
   --threads_;
   has_ended_.notify_all();
   if (threads_ > 0 || is_stopped_) return;

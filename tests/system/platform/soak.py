@@ -36,6 +36,8 @@ class Soak:
         self.site, self.period = site, seconds / PERIODS
         self.samples: list[list[list[float]]] = [[] for _ in range(PERIODS)]  # by period and time: the megabytes of each broker
         site.description["kinds"]["edge"]["settings"] |= {"log.segment.bytes": "16MiB", "log.retention.bytes": "32MiB"}
+        # The index of an active segment grows in memory. With 1 GiB, the first segments would be rolled only after three hours.
+        site.description["kinds"]["centre"]["settings"] |= {"log.segment.bytes": "64MiB"}
         site.bucket.keep = ObjectFile(site.directory / "objects").keep
 
     def sample(self, seconds: float) -> None:

@@ -1,9 +1,13 @@
 #include "shard/job_pool.h"
 
 #include <gtest/gtest.h>
+#include <malloc.h>
 
 #include <atomic>
 #include <latch>
+
+#include "running_broker.h"
+#include "tributary/base/freed_memory.h"
 
 namespace tributary::broker {
 namespace {
@@ -46,6 +50,25 @@ TEST(JobPool, Stop_WaitsForTheCallAndAllowsNoOther) {
   other_has_run.wait();
   pool.stop();
   EXPECT_EQ(calls, 1);
+}
+
+TEST(JobPool, IdleThread_KeepsNoMemoryOfItsLastJob) {
+  constexpr size_t kLarge = 14 << 20;
+  keep_freed_memory();
+  JobPool pool;
+  std::latch done(1);
+  size_t heap_after_job = 0;
+  JobPool::Job job(pool, [&] {
+    void* volatile block = std::malloc(kLarge);
+    heap_after_job = ::mallinfo2().arena;
+    std::free(block);
+    done.count_down();
+  });
+  pool.start();
+  job.run_now();
+  done.wait();
+  if (heap_after_job < kLarge) GTEST_SKIP() << "a sanitizer has replaced the allocator";
+  EXPECT_TRUE(test::eventually([&] { return ::mallinfo2().arena < heap_after_job - kLarge / 2; }));
 }
 
 TEST(JobPool, Job_TakesAsManyThreadsAsItMayAndNoMore) {
