@@ -3,6 +3,7 @@
 #include <malloc.h>
 
 #include <atomic>
+#include <chrono>
 #include <cstdlib>
 
 namespace tributary {
@@ -10,6 +11,25 @@ namespace {
 
 constexpr int kKept = 16 << 20, kKeptInBackground = 1 << 20;
 std::atomic<bool> keeps_memory = false;
+
+// malloc_trim() does this only for the main thread. For the others it takes a free() of at least 64 KiB,
+// which obeys the threshold of the whole process.
+void shrink_own_heap() {
+  void* volatile block = std::malloc(64 << 10);
+  ::mallopt(M_TRIM_THRESHOLD, kKeptInBackground);
+  std::free(block);
+  ::mallopt(M_TRIM_THRESHOLD, kKept);
+}
+
+// This locks the heaps of all threads in turn, so it must be rare.
+void release_gaps_in_all_heaps() {
+  using Clock = std::chrono::steady_clock;
+  constexpr std::chrono::seconds kInterval{10};
+  static std::atomic<Clock::time_point> next;
+  const Clock::time_point now = Clock::now();
+  if (Clock::time_point due = next; due <= now && next.compare_exchange_strong(due, now + kInterval))
+    ::malloc_trim(0);
+}
 
 }  // namespace
 
@@ -19,14 +39,10 @@ void keep_freed_memory() {
   keeps_memory = true;
 }
 
-// malloc_trim() does not shrink the heaps of other threads than the main one. Only the free() of at least
-// 64 KiB does, and it obeys the threshold of the whole process.
 void release_freed_memory() {
   if (!keeps_memory) return;
-  void* volatile block = std::malloc(64 << 10);
-  ::mallopt(M_TRIM_THRESHOLD, kKeptInBackground);
-  std::free(block);
-  ::mallopt(M_TRIM_THRESHOLD, kKept);
+  shrink_own_heap();
+  release_gaps_in_all_heaps();
 }
 
 }  // namespace tributary

@@ -2,7 +2,10 @@
 
 #include <gtest/gtest.h>
 #include <malloc.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
+#include <array>
 #include <atomic>
 #include <latch>
 
@@ -69,6 +72,32 @@ TEST(JobPool, IdleThread_KeepsNoMemoryOfItsLastJob) {
   done.wait();
   if (heap_after_job < kLarge) GTEST_SKIP() << "a sanitizer has replaced the allocator";
   EXPECT_TRUE(test::eventually([&] { return ::mallinfo2().arena < heap_after_job - kLarge / 2; }));
+}
+
+TEST(JobPool, IdleThread_KeepsNoFreedMemoryBetweenLiveBlocks) {
+  constexpr size_t kLarge = 6 << 20;
+  keep_freed_memory();
+  JobPool pool;
+  std::latch done(1);
+  std::array<std::vector<char>, 3> blocks;
+  uintptr_t middle = 0;
+  JobPool::Job idle(pool, [] {});
+  JobPool::Job job(pool, [&] {
+    for (std::vector<char>& block : blocks) block.assign(kLarge, 1);
+    middle = reinterpret_cast<uintptr_t>(&blocks[1][kLarge / 2]);
+    blocks[1] = std::vector<char>();
+    done.count_down();
+  });
+  pool.start();
+  job.run_now();
+  done.wait();
+  if (::mallinfo2().arena < kLarge) GTEST_SKIP() << "a sanitizer has replaced the allocator";
+  const uintptr_t page = middle - middle % static_cast<uintptr_t>(::sysconf(_SC_PAGESIZE));
+  EXPECT_TRUE(test::eventually([&] {
+    idle.run_now();
+    unsigned char is_resident = 1;
+    return ::syscall(SYS_mincore, page, 1, &is_resident) == 0 && (is_resident & 1) == 0;
+  }));
 }
 
 TEST(JobPool, Job_TakesAsManyThreadsAsItMayAndNoMore) {
