@@ -99,7 +99,9 @@ void rewritten_file_lacks_a_deleted_schema(Site& site) {
   const std::string value = value_with_schema(register_schema(site, 1, "orders-value", 1), "win");
   batch.append(hour(3), std::nullopt, as_bytes(value));
   EXPECT(produce_at_leader(site.cluster, {"orders", 0}, batch.build()).error == ErrorCode::kNone);
-  EVENTUALLY(keys_with({".avro"}).size() == 1 && keys_with({"_SUCCESS"}).size() == 1);
+  EVENTUALLY(keys_with({".avro"}).size() == 1);
+  const std::string file = keys_with({".avro"}).front();
+  EVENTUALLY(!keys_with({file.substr(0, file.rfind('/')), "_SUCCESS"}).empty());
   const auto rewrite_warns = [&] {
     lose(keys_with({".avro"}));
     const Outcome outcome = site.attempt("archive rewrite-hourly");
