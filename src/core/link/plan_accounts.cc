@@ -36,7 +36,8 @@ void note_gone(Generation& one, bool is_hidden, TimestampMs now) {
 
 // Copying has to begin again. If the link saw the topic's first records, a later start does not make it late.
 void forget_starts(Generation& one) {
-  if (one.starts && !one.began_late()) one.late_ms = 0;
+  if (one.starts && std::ranges::all_of(*one.starts, [](Offset start) { return start == 0; }))
+    one.late_ms = 0;
   one.starts.reset();
 }
 

@@ -143,6 +143,18 @@ TEST_F(PlannedAccounts, TopicThatIsNewerThanItsFlow_IsLate) {
   EXPECT_GT(generations("u").at(0).late_ms, 0);
 }
 
+TEST_F(PlannedAccounts, LateTopicWithAnUnknownStart_StaysLateWhenItsTargetIsDeleted) {
+  settle();
+  add_topic("u", 2, -1);
+  settle();
+  control::md::RemoveTopicRecord removal;
+  removal.topic_id = test_id(50);
+  ASSERT_TRUE(here_.apply(removal));
+  for (const auto& [key, value] : plan_once().notes) set(key, value);
+  EXPECT_FALSE(generations("u").at(0).starts);
+  EXPECT_GT(generations("u").at(0).late_ms, 0);
+}
+
 TEST_F(PlannedAccounts, HiddenTopic_DegradesTheLinkUntilItIsWaivedOrShownAgain) {
   settle();
   source_.topics.clear();
