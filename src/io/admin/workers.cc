@@ -44,12 +44,13 @@ void Workers::work() {
     std::exchange(job, nullptr)();
     lock.lock();
   }
-  release_freed_memory();
   --threads_;
   has_ended_.notify_all();
-  if (threads_ > 0 || is_stopped_) return;
+  if (is_stopped_) return;
+  const bool is_last = threads_ == 0;
   lock.unlock();
-  ::malloc_trim(0);  // lists and records are large, and the allocator would keep their memory
+  release_freed_memory();
+  if (is_last) ::malloc_trim(0);  // lists and records are large, and the allocator would keep their memory
 }
 
 }  // namespace tributary::admin
