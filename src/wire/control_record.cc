@@ -50,6 +50,16 @@ std::optional<int32_t> parse_end_txn_value(ByteView value) {
   return marker.coordinator_epoch;
 }
 
+std::optional<ControlType> control_type_of(const BatchView& batch) {
+  if (!batch.is_control()) return std::nullopt;
+  constexpr size_t kLargestMarker = 1 << 20;
+  std::vector<uint8_t> scratch;
+  const auto plain = plain_records(batch, scratch, kLargestMarker);
+  if (!plain) return std::nullopt;
+  const auto record = RecordIterator(*plain, batch.record_count()).next();
+  return record && record->key ? parse_control_key(*record->key) : std::nullopt;
+}
+
 std::optional<int32_t> records_of_position(const BatchView& batch) {
   if (!batch.is_control() || batch.has_producer()) return std::nullopt;
   const auto record = RecordIterator(batch.payload(), batch.record_count()).next();

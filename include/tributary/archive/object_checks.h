@@ -10,9 +10,6 @@
 
 namespace tributary::archive {
 
-// Returns null if the control batch has no record that this version knows.
-std::optional<wire::ControlType> control_type_of(const wire::BatchView& batch);
-
 // Checks that `content` consists of whole batches, and ends with the last offset in the object's name.
 Status check_length(std::string_view key, const SegmentObject& object, ByteView content);
 

@@ -35,9 +35,12 @@ std::optional<ControlType> parse_control_key(ByteView key);
 std::vector<uint8_t> end_txn_value(int32_t coordinator_epoch);
 std::optional<int32_t> parse_end_txn_value(ByteView value);
 
+class BatchView;
+// Returns nothing unless it is a control batch with a record that this version knows.
+std::optional<ControlType> control_type_of(const BatchView& batch);
+
 // Returns how many records after this batch its link positions cover, or nothing for any other batch. If that
 // is 0, the batch names every source of its partition, and earlier positions do not count any more.
-class BatchView;
 std::optional<int32_t> records_of_position(const BatchView& batch);
 
 // An EndTxnMarker ends a producer's transaction in a partition (KIP-98).

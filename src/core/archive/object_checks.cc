@@ -41,15 +41,6 @@ std::optional<SegmentObject> successor_of(const Timeline& timeline, const Piece&
 
 }  // namespace
 
-std::optional<wire::ControlType> control_type_of(const wire::BatchView& batch) {
-  constexpr size_t kLargestMarker = 1 << 20;
-  std::vector<uint8_t> scratch;
-  const auto plain = wire::plain_records(batch, scratch, kLargestMarker);
-  if (!plain) return std::nullopt;
-  const auto record = wire::RecordIterator(*plain, batch.record_count()).next();
-  return record && record->key ? wire::parse_control_key(*record->key) : std::nullopt;
-}
-
 Status check_length(std::string_view key, const SegmentObject& object, ByteView content) {
   Offset next = object.first;
   for (size_t position = 0; position < content.size();) {

@@ -45,12 +45,6 @@ Status read_segment_files(const std::string& folder, const VisitBatch& visit) {
   return {};
 }
 
-std::optional<wire::ControlType> control_type_of(const wire::BatchView& batch) {
-  if (!batch.is_control()) return std::nullopt;
-  const auto record = wire::RecordIterator(batch.payload(), batch.record_count()).next();
-  return record && record->key ? wire::parse_control_key(*record->key) : std::nullopt;
-}
-
 }  // namespace
 
 // The first pass finds the ends of the transactions, and damage before anything is visited.
