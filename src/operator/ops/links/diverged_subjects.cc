@@ -10,6 +10,7 @@
 #include "tributary/schema/choice.h"
 #include "tributary/schema/framing.h"
 #include "tributary/schema/names.h"
+#include "tributary/wire/schema_topics.h"
 
 namespace tributary::ops {
 namespace {
@@ -90,10 +91,21 @@ Status compare_all_subjects(Session& session, const std::string& link, const Sou
   return check_listable(session, context);
 }
 
+// A link that has not reached its source lists no partitions, but it may have copied schemas earlier.
+bool may_have_copied_schemas(Session& session, const LinkStatus& link) {
+  if (std::ranges::count(link.partitions, link::kSchemasFlow, &LinkPartition::flow) > 0) return true;
+  const std::string name = std::string(wire::kLinkedSchemasPrefix) + link.name;
+  const auto metadata = session.cluster().metadata(std::vector{name});
+  const TopicInfo* topic = metadata ? metadata->find(name) : nullptr;
+  if (topic != nullptr && topic->error == wire::ErrorCode::kNone) return true;
+  if (topic != nullptr && topic->error == wire::ErrorCode::kUnknownTopicOrPartition) return false;
+  return link.is_partial || !link.has_source;
+}
+
 }  // namespace
 
 void note_diverged_subjects(Session& session, const LinkStatus& link, const SourceTopics& topics) {
-  if (std::ranges::count(link.partitions, link::kSchemasFlow, &LinkPartition::flow) == 0) return;
+  if (!may_have_copied_schemas(session, link)) return;
   if (const Status compared = compare_all_subjects(session, link.name, topics); !compared)
     session.report.warn_last("cannot determine whether both clusters have registered new schemas: " +
                              compared.error().message);

@@ -401,6 +401,23 @@ void promotion_reports_versions_that_were_never_compared(Site& site) {
   EXPECT(says(region.attempt("link failover central"), 0, {"new versions of orders-value"}));
 }
 
+// After a restart, a link knows no partitions until its source responds.
+void failover_compares_versions_without_its_source(Site& site) {
+  const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
+  begin_with_copied_schema(site);
+  promote(centre, "eu");
+  register_schema(site, 1, "orders-value", 2);
+  region.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(region.attempt("link failback central"));
+  const int late = register_schema(site, 4, "eu.orders-value", 3);
+  EVENTUALLY(number_of_schema(site, 1, late) == 3);
+  EVENTUALLY(says(region.attempt("link promote central --dry-run"), 0, {"new versions of orders-value"}));
+  site.kill({1, 2, 3, 4, 5, 6});
+  site.start(Platform::nodes("eu"));
+  region.wait_for_brokers(3);
+  EVENTUALLY(says(region.attempt("link failover central --dry-run"), 0, {"new versions of orders-value"}));
+}
+
 void failback_reports_subjects_that_it_may_not_compare(Site& site) {
   Platform platform(site);
   platform.use_acls();
@@ -504,6 +521,7 @@ const Subject kSubject("schemas", {SCENARIO(writers_on_all_brokers_with_kills),
                                    SCENARIO(subjects_follow_a_failover_and_back),
                                    SCENARIO(promotion_reports_versions_that_were_never_compared),
                                    SCENARIO(failback_reports_subjects_that_it_may_not_compare),
+                                   SCENARIO(failover_compares_versions_without_its_source),
                                    SCENARIO(second_failover_adopts_new_subjects),
                                    SCENARIO(failback_reports_versions_that_were_never_compared),
                                    SCENARIO(link_does_not_wait_for_the_own_schemas),
