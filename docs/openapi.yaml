@@ -2059,12 +2059,16 @@ components:
     Cut:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
-      required: [common_end, end, cut_offsets, cut_records, trimmed_offsets]
+      required: [common_end, end, cut_offsets, cut_records, aborted_records, first_aborted, trimmed_offsets]
       properties:
         common_end: {type: integer}
         end: {type: integer}
         cut_offsets: {type: integer}
-        cut_records: {type: [integer, 'null'], description: The number of records to truncate. Only a dry run counts them.}
+        cut_records: {type: [integer, 'null'], description: The number of records to truncate. Null if they could not be read.}
+        aborted_records:
+          type: [integer, 'null']
+          description: The number of records before `common_end` whose commit marker is truncated, so that they become aborted. Null if unknown.
+        first_aborted: {type: [integer, 'null'], description: The offset of the first such record.}
         trimmed_offsets:
           type: [integer, 'null']
           description: The number of offsets that are deleted from the start, because the other cluster has trimmed them. Null if unknown.

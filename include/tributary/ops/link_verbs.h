@@ -87,15 +87,23 @@ struct LinkFailbackOptions {
   bool dry_run = false;
   bool force = false;  // even if that may delete records which were trimmed from the promoted copy
 };
+// Records that both clusters have, but whose transactions were committed only in this one.
+struct AbortedByFailback {
+  int64_t records = 0;
+  std::optional<Offset> first = {};
+
+  void add(const AbortedByFailback& more);
+};
 // The offsets from `common` to `end`, which only this cluster has.
 struct FailbackCut {
   std::string topic;
   int32_t partition = 0;
   int32_t leader = -1;
   Offset start = 0, common = 0, end = 0;
-  std::optional<int64_t> records;  // only a dry run counts them
+  std::optional<int64_t> records;  // missing if they could not be read
   // The other cluster has trimmed its copy up to this offset. Missing if that is unknown.
   std::optional<Offset> trimmed_until = {};
+  std::optional<AbortedByFailback> aborted = {};  // known together with `records`
 
   // Of the offsets before `common`, those that this cluster still has and the other one has trimmed.
   std::optional<int64_t> trimmed_offsets() const;

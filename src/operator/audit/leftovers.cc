@@ -15,11 +15,35 @@ namespace {
 // Tells whether a partition of the source has a record. Offsets that follow each other cost no extra fetch.
 class Originals {
  public:
-  Originals(Side& source, const PartitionId& id) {
+  Originals(Side& source, const PartitionId& id, ops::Report& report)
+      : source_(source), id_(id), report_(report) {
     if (source.topic(id.first) == nullptr) return;
     const Logs logs = source.logs({id.first});
     if (const auto log = logs.find(id); log != logs.end()) log_ = log->second;
     if (log_) reader_.emplace(source, id, log_->stable);
+  }
+
+  // The source has lost its log from `cut` on. It aborts the transactions whose markers were in that part, so
+  // their earlier records are lost too. Returns where the first of them begins, or else `cut`.
+  Result<Offset> begin_of_loss(Offset cut) {
+    if (!log_) return tl::unexpected(log_.error());
+    if (log_->stable < std::min(cut, log_->end))
+      report_.failure(
+          fmt::format("{}-{}", id_.first, id_.second),
+          fmt::format("the transaction at offset {} is open, and its commit marker may have been lost. "
+                      "Repeat the command when the transaction has ended",
+                      log_->stable));
+    if (cut <= log_->start || cut >= log_->stable) return cut;
+    BatchReader batches(source_, id_, {cut, cut + 1}, ops::Isolation::kReadCommitted);
+    TRIBUTARY_TRY(batches.next());
+    return aborted_.emplace_back(Range{std::clamp(batches.first_aborted(), log_->start, cut), cut}).from;
+  }
+
+  // Returns whether the record at this offset is in such a transaction, if a copy has it as a committed one.
+  Result<bool> has_aborted(Offset offset) {
+    if (std::ranges::none_of(aborted_, [&](Range range) { return range.contains(offset); })) return false;
+    TRIBUTARY_ASSIGN(const Record* original, reader_->first_in({offset, offset + 1}));
+    return original == nullptr;
   }
 
   // Returns null if it has no record at this offset, as after its expiry or a compaction, and if only the
@@ -34,7 +58,11 @@ class Originals {
   }
 
  private:
+  Side& source_;
+  const PartitionId id_;
+  ops::Report& report_;
   Result<Log> log_ = Log{};
+  std::vector<Range> aborted_;
   std::optional<RecordReader> reader_;
 };
 
@@ -53,12 +81,26 @@ struct GatheredStream {
         first = std::min(first, fork.offset);
     return first;
   }
+  // The positions ascend only up to the first fork.
+  Result<Offset> first_lost() {
+    Offset first = link::kAllOffsets;
+    std::set<Offset> cuts;
+    if (unrestored < last.next) cuts.insert(unrestored);
+    for (const link::Fork& fork : last.omitted.forks) cuts.insert(fork.offset);
+    for (const Offset cut : cuts) {
+      TRIBUTARY_ASSIGN(const Offset begin, originals.begin_of_loss(cut));
+      first = std::min(first, begin);
+    }
+    return std::min(first, unrestored);
+  }
   bool ends_with(const link::SourcePosition& position) const {
     return position.omitted.forks == last.omitted.forks &&
            (unrestored == link::kAllOffsets || position.next >= last.next);
   }
   Result<bool> is_lost(const link::SourcePosition& position, Offset offset, TimestampMs time,
                        const wire::RecordView& copy) {
+    TRIBUTARY_ASSIGN(const bool is_aborted, originals.has_aborted(offset));
+    if (is_aborted) return true;
     if (offset < abandoned_after(nullptr)) return offset >= unrestored;
     TRIBUTARY_ASSIGN(const auto is_there, originals.has(offset, time, copy));
     return offset >= unrestored || !is_there.value_or(offset < abandoned_after(&position));
@@ -67,7 +109,8 @@ struct GatheredStream {
 
 class LeftoverReader {
  public:
-  LeftoverReader(Side& lost, const TakeLeftover& take) : lost_(lost), take_(take) {}
+  LeftoverReader(Side& lost, ops::Report& report, const TakeLeftover& take)
+      : lost_(lost), report_(report), take_(take) {}
 
   Status read(Side& target) {
     TRIBUTARY_TRY(target.refresh());
@@ -116,7 +159,7 @@ class LeftoverReader {
   // If the source has the kept records again, it has lost those that were copied in their place.
   Status read_shifts(RecordReader& reader, Range log, const PartitionId& there,
                      const link::OffsetShifts& shifts) {
-    Originals originals(lost_, there);
+    Originals originals(lost_, there, report_);
     bool is_back = false;
     const auto read = [&](Range here, Offset first_there) {
       return reader.for_each(here.within(log), [&](const Record& one) -> Status {
@@ -126,8 +169,16 @@ class LeftoverReader {
         return is_there == true ? Status{} : take(there, offset, one.time, one.view);
       });
     };
+    const auto take_if_aborted = [&](const Record& one) -> Status {
+      const Offset offset = shifts.there(one.offset);
+      if (shifts.here(offset) != one.offset) return {};  // an earlier shift has kept it
+      TRIBUTARY_ASSIGN(const bool is_aborted, originals.has_aborted(offset));
+      return is_aborted ? take(there, offset, one.time, one.view) : Status{};
+    };
     for (auto shift = shifts.all.begin(); shift != shifts.all.end(); ++shift) {
       const Range kept{shifts.behind(shift->from), shift->from + shift->by};
+      TRIBUTARY_ASSIGN(const Offset begin, originals.begin_of_loss(shift->from));
+      TRIBUTARY_TRY(reader.for_each(Range{shifts.here(begin), kept.from}.within(log), take_if_aborted));
       is_back = false;
       TRIBUTARY_TRY(read(kept, shift->from));
       if (const auto next = std::next(shift); is_back && next != shifts.all.end())
@@ -167,14 +218,13 @@ class LeftoverReader {
       const auto unrestored = first_unrestored(key);
       if (!unrestored || (*unrestored >= last.next && last.omitted.forks.empty())) continue;
       if (!last.omitted.forks.empty() && last.omitted.forks.front().number > 1)
-        lost_.session().report.note(
+        report_.warn(
             fmt::format("{} partition {} has lost records {} times, and {} remembers only the last {}; "
                         "records from earlier losses are not listed",
                         key.topic, key.partition, last.omitted.forks.back().number, target.place().name,
                         last.omitted.forks.size()));
-      GatheredStream stream{last, *unrestored, {lost_, {key.topic, key.partition}}};
-      // The positions ascend only up to the first fork.
-      const Offset first = std::min(*unrestored, stream.abandoned_after(nullptr));
+      GatheredStream stream{last, *unrestored, {lost_, {key.topic, key.partition}, report_}};
+      TRIBUTARY_ASSIGN(const Offset first, stream.first_lost());
       TRIBUTARY_ASSIGN(const auto crossing, log.find(key, first - 1, now.end));
       TRIBUTARY_TRY(read_stream(log.read(crossing.at), stream));
     }
@@ -214,6 +264,7 @@ class LeftoverReader {
   }
 
   Side& lost_;
+  ops::Report& report_;
   const TakeLeftover& take_;
   std::set<std::tuple<PartitionId, Offset, uint32_t>> taken_;
   std::vector<uint8_t> scratch_;
@@ -229,7 +280,7 @@ Result<int64_t> read_leftovers(const std::vector<Place>& places, const Place& lo
   TRIBUTARY_ASSIGN(const std::string hold, ops::read_hold(source.session()));
   if (!hold.empty())
     return fail(Errc::kBusy, fmt::format("it is not known yet what {} has lost: {}", lost.name, hold));
-  LeftoverReader reader(source, take);
+  LeftoverReader reader(source, report, take);
   for (const Place& place : places) {
     if (!place.links.contains(lost.name)) continue;
     Side target(place);

@@ -28,6 +28,10 @@ Status BatchReader::fetch() {
     return fail(is_denied ? Errc::kDenied : Errc::kIo, client::describe(data.error_code, ""));
   }
   aborted_ = link::AbortedRecords(data);
+  if (data.aborted_transactions) {
+    for (const auto& one : *data.aborted_transactions)
+      first_aborted_ = std::min(first_aborted_, one.first_offset);
+  }
   rest_ = data.records.value_or(ByteView{});
   return needs_fetch() ? fail(Errc::kIo, "timed out waiting for records") : Status{};
 }

@@ -19,6 +19,8 @@ class BatchReader {
   bool needs_fetch() const { return !wire::BatchView::parse(rest_); }
   uint64_t bytes() const { return bytes_; }        // of the batches so far
   Offset log_start() const { return log_start_; }  // if it has made the reader skip offsets
+  // Of the aborted transactions that the fetches so far have reached into.
+  Offset first_aborted() const { return first_aborted_; }
 
  private:
   Status fetch();
@@ -29,7 +31,7 @@ class BatchReader {
   ByteView rest_;
   link::AbortedRecords aborted_;
   uint64_t bytes_ = 0;
-  Offset log_start_ = 0;
+  Offset log_start_ = 0, first_aborted_ = INT64_MAX;
 };
 
 // Replaces `records`. They point into the batch or into `scratch`.

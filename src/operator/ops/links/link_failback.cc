@@ -5,9 +5,9 @@
 
 #include "common/wording.h"
 #include "links/diverged_subjects.h"
+#include "links/failback_losses.h"
 #include "links/link_effects.h"
 #include "tributary/link/mirror_topic.h"
-#include "tributary/ops/batches.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/groups.h"
 #include "tributary/ops/link_verbs.h"
@@ -187,16 +187,16 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
   return cuts;
 }
 
-// Counts the records. Transaction markers do not count.
-Status count_records(Session& session, FailbackCut& cut) {
-  cut.records = 0;
-  const auto count = [&](const wire::BatchView& batch) {
-    if (!batch.is_control()) *cut.records += batch.record_count();
-    return Status{};
-  };
-  const Offset from = std::max(cut.start, cut.common);
-  TRIBUTARY_TRY(
-      read_batches(session.cluster(), {{cut.topic, cut.partition}, cut.leader, from, cut.end}, count));
+// A failback must remain possible if the records that it deletes are unreadable.
+Status count_all_losses(Session& session, std::vector<FailbackCut>& cuts, bool dry_run) {
+  for (FailbackCut& cut : cuts) {
+    const Status counted = count_losses(session, cut);
+    if (counted) continue;
+    if (dry_run || counted.error().code == Errc::kCancelled) return counted;
+    session.report.warn_last("cannot determine which records the failback deletes or aborts: " +
+                             counted.error().message);
+    break;
+  }
   return {};
 }
 
@@ -266,6 +266,8 @@ Json to_json(const FailbackCut& cut) {
           {"end", cut.end},
           {"cut_offsets", cut.end - cut.common},
           {"cut_records", or_null(cut.records)},
+          {"aborted_records", cut.aborted ? Json(cut.aborted->records) : Json()},
+          {"first_aborted", cut.aborted ? or_null(cut.aborted->first) : Json()},
           {"trimmed_offsets", or_null(cut.trimmed_offsets())}};
 }
 
@@ -275,6 +277,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   TRIBUTARY_ASSIGN(const auto returns, choose(session, link, options));
   TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
   for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
+  TRIBUTARY_TRY(count_all_losses(session, cuts, options.dry_run));
   note_compacted_topics(session, cuts);
   TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
   if (options.topics.empty()) report_blocked(session, link);
@@ -285,10 +288,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   for (const LinkReturn& offer : returns)
     sources[offer.topic] = link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).topic;
   note_diverged_subjects(session, link, sources);
-  if (options.dry_run) {
-    for (FailbackCut& cut : cuts) TRIBUTARY_TRY(count_records(session, cut));
-    return cuts;
-  }
+  if (options.dry_run) return cuts;
   std::vector<ConfigChange> changes;
   for (const LinkReturn& offer : returns)
     changes.push_back({ConfigOperation::kSet, mirror_key(offer.topic), offer.record.text});

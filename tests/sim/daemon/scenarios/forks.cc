@@ -141,6 +141,20 @@ void rollbacks_in_any_order(Site& site) {
   expect_leftovers(platform);
 }
 
+void leftovers_admit_forgotten_rollbacks(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Platform::Disks copy = platform.take_disks("eu");
+  for (int round = 0; round < 10; ++round) {
+    platform.take_disks("eu");
+    start_region(platform, copy);
+    for (int value = 100 * round; value < 100 * round + 8; ++value)
+      platform.at("eu").produce("bids", Range{value, value + 1});
+    EVENTUALLY(centre_has_all(platform, "bids"));
+  }
+  says(platform.run("leftovers", "eu"), 0, {"records from earlier losses are not listed"});
+}
+
 // The link is paused, so only `verify` can notice.
 void verify_notices_a_rollback_before_the_link(Site& site) {
   Platform platform(site);
@@ -216,6 +230,7 @@ const Subject kSubject("forks",
                         SCENARIO(rollbacks_in_any_order), SCENARIO(suspected_fork_loses_its_evidence),
                         SCENARIO(verify_notices_a_rollback_before_the_link),
                         SCENARIO(archive_keeps_one_history_of_an_empty_partition),
+                        SCENARIO(leftovers_admit_forgotten_rollbacks),
                         SCENARIO(group_configs_follow_the_source)});
 
 }  // namespace

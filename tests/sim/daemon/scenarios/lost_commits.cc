@@ -1,0 +1,124 @@
+// A cluster keeps the records of a committed transaction, but loses its marker. The transaction then ends as
+// an aborted one, and the commands that list a loss must include its records.
+#include "scenarios/archived.h"
+#include "scenarios/clients.h"
+#include "scenarios/platform.h"
+
+namespace tributary::sim::daemon::lost_commits {
+namespace {
+
+Ids numbers_of(const Operator& cluster, const char* topic, const char* level = "--read-committed") {
+  return numbers_in(cluster.tool(R"(consume {} -o :end -f %v\n {})", topic, level));
+}
+
+// Waits until the mirror has `count` records. The centre gets nothing that is written afterwards.
+void cut_the_link(const Platform& platform, size_t count) {
+  const Operator centre = platform.at("central");
+  EVENTUALLY(numbers_of(centre, "eu.orders", "").size() == count);
+  centre.tool("link pause eu");
+  os::sleep(2 * kSecond);
+}
+
+// Returns the preview of the failback.
+Json fail_over(Site& site, const Platform& platform) {
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  site.kill(Platform::nodes("eu"));
+  centre.tool("link resume eu");
+  centre.tool("link failover eu");
+  EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
+  platform.start("eu");
+  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(eu.attempt("link failback central --dry-run"));
+  return eu.json("link failback central --dry-run").at(0);
+}
+
+void failback_counts_them(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  Teller early(site, "early"), late(site, "late"), aborting(site, "aborting"), idle(site, "idle");
+  early.send("orders", 1).commit();
+  idle.send("orders", 2).commit();
+  early.send("orders", 3);
+  const Offset first = std::stoll(eu.tool("consume orders -o -1 -n 1 -f %o"));
+  aborting.send("orders", 4);
+  eu.produce("orders", Range{0, 3000});
+  early.send("orders", 5);
+  late.send("orders", 6);
+  cut_the_link(platform, 6);
+  early.commit();
+  late.send("orders", 7).commit();
+  aborting.abort();
+  aborting.send("orders", 8).commit();
+  idle.send("orders", 9).commit();
+  EVENTUALLY(numbers_of(eu, "orders") == Ids{1, 2, 3, 5, 6, 7, 8, 9});
+
+  const Json cut = fail_over(site, platform);
+  EXPECT(says(eu.attempt("link failback central --dry-run"), 0,
+              {"3 records before COMMON-END", fmt::format("-o {}:end", first)}));
+  EXPECT(cut.at("cut_records") == 3 && cut.at("aborted_records") == 3 && cut.at("first_aborted") == first);
+  EXPECT(says(eu.attempt("link failback central"), 0, {"3 records before COMMON-END"}));
+  EVENTUALLY(numbers_of(eu, "orders") == Ids{1, 2});
+  EXPECT(numbers_of(eu, "orders", "") == Ids{1, 2, 3, 4, 5, 6});
+}
+
+void failback_ignores_whole_transactions(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  Teller one(site, "one"), two(site, "two");
+  one.send("orders", 1).commit();
+  EVENTUALLY(numbers_of(platform.at("central"), "eu.orders") == Ids{1});
+  cut_the_link(platform, 1);
+  one.send("orders", 2).commit();
+  two.send("orders", 3).commit();
+  const Json cut = fail_over(site, platform);
+  EXPECT(cut.at("cut_records") == 2 && cut.at("aborted_records") == 0 && cut.at("first_aborted").is_null());
+  EXPECT(!has(platform.at("eu").attempt("link failback central").errors, "COMMON-END"));
+}
+
+void failback_may_not_read_the_records(Site& site) {
+  Platform platform(site);
+  platform.use_acls();
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  Teller one(site, "one");
+  one.send("orders", 1);
+  cut_the_link(platform, 1);
+  one.commit();
+  fail_over(site, platform);
+  eu.tool("acl add User:ANONYMOUS -o all -t orders --force");
+  eu.tool("acl add User:ANONYMOUS -o read -t orders --deny --force");
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 3, {"cannot be read"}));
+  EXPECT(says(eu.attempt("link failback central"), 0, {"cannot determine which records"}));
+}
+
+void leftovers_include_them(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  Teller teller(site, "teller"), other(site, "other");
+  teller.send("orders", 1).send("bids", 11).commit();
+  teller.send("orders", 2).send("bids", 12);
+  other.send("orders", 3).send("bids", 13).commit();
+  os::sleep(kSecond);
+  const Platform::Disks copy = platform.take_disks("eu");
+  platform.start_with(copy);
+  teller.send("orders", 4).send("bids", 14).commit();
+  EVENTUALLY(numbers_of(centre, "eu.orders").size() == 4 && numbers_of(centre, "bids").size() == 4);
+  platform.take_disks("eu");
+  platform.start_with(copy);
+  eu.wait_until_healthy();
+  EVENTUALLY(has(platform.run("status").errors, "link resume eu --topic eu.orders"));
+  EVENTUALLY(centre.attempt("link resume eu"));
+  EVENTUALLY(says(platform.run("leftovers", "eu"), 1, {"orders-0: the transaction at offset 2 is open"}));
+  eu.tool("txn abort teller --fence");
+  const auto leftovers = [&] { return sorted(numbers_in(platform.run("leftovers", "eu").output)); };
+  EVENTUALLY(leftovers() == Ids{2, 4, 12, 14});
+}
+
+const Subject kSubject("lost-commits",
+                       {SCENARIO(failback_counts_them), SCENARIO(failback_ignores_whole_transactions),
+                        SCENARIO(failback_may_not_read_the_records), SCENARIO(leftovers_include_them)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::lost_commits
