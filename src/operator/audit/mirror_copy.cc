@@ -18,6 +18,7 @@ class MirrorCopy final : public Copy {
   void check_gaps(Offset start);
   void check_unrecorded_gaps(Offset start);
   Status compare_hours(Range held);
+  Status compare_last_transactions();
   Result<Range> check_offsets() override;
   Status owe_deleted(Range range, Ledger& ledger) override { return owe_all(range, Debt::kDeleted, ledger); }
   Status compare(Ledger& ledger) override;
@@ -150,6 +151,25 @@ Status MirrorCopy::compare_hours(Range held) {
   return {};
 }
 
+// A promotion aborts the transactions that are open, and the source may have committed them.
+Status MirrorCopy::compare_last_transactions() {
+  if (route_.scope.is_deep || !left_at_) return {};
+  const Offset marker = shifts_.behind(*left_at_);
+  if (marker <= here_.start || marker >= here_.stable) return {};
+  BatchReader batches(route_.target, id_here_, {marker, marker + 1}, ops::Isolation::kReadCommitted);
+  TRIBUTARY_TRY(batches.next());
+  if (batches.first_aborted() >= marker) return {};
+  const Range open = Range{shifts_.there(batches.first_aborted()), *left_at_}.within(judged());
+  if (open.empty()) return {};
+  const Finding rest{
+      Kind::kUnchecked,
+      Stage::kCentre,
+      subject_,
+      {},
+      "the promotion aborted transactions that the source may have committed; --deep lists the records"};
+  return examine(open, [this](Ledger& ledger) { return compare(ledger); }, rest);
+}
+
 Result<Range> MirrorCopy::check_offsets() {
   const Offset start = shifts_.there(here_.start);
   const Range held = judged().within({start, INT64_MAX});
@@ -160,6 +180,7 @@ Result<Range> MirrorCopy::check_offsets() {
   }
   check_gaps(start);
   TRIBUTARY_TRY(compare_hours(held));
+  TRIBUTARY_TRY(compare_last_transactions());
   if (const Range rest = reach().within({left_at_.value_or(INT64_MAX), INT64_MAX}); !rest.empty()) {
     if (rest.from < log_.start)
       route_.audit.findings.push_back(finding_of(Debt::kNotCopied, subject_, rest.within({0, log_.start})));
