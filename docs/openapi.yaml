@@ -2048,6 +2048,7 @@ components:
       type: object
       properties:
         force: {type: boolean, description: Continues even if records may have been trimmed from the promoted copy.}
+        lossless: {type: boolean, description: Changes nothing if this cluster has records that the other one lacks.}
     MirrorState:
       type: object
       required: [topic, state]

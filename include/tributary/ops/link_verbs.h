@@ -85,7 +85,8 @@ struct LinkFailbackOptions {
   std::string name;
   std::vector<std::string> topics;  // if empty, all topics that can return
   bool dry_run = false;
-  bool force = false;  // even if that may delete records which were trimmed from the promoted copy
+  bool force = false;     // even if that may delete records which were trimmed from the promoted copy
+  bool lossless = false;  // only if this cluster has no records that the other one lacks
 };
 // Records that both clusters have, but whose transactions were committed only in this one.
 struct AbortedByFailback {
@@ -104,6 +105,7 @@ struct FailbackCut {
   // The other cluster has trimmed its copy up to this offset. Missing if that is unknown.
   std::optional<Offset> trimmed_until = {};
   std::optional<AbortedByFailback> aborted = {};  // known together with `records`
+  Offset stable = 0;                              // where the first open transaction begins, or else `end`
 
   // Of the offsets before `common`, those that this cluster still has and the other one has trimmed.
   std::optional<int64_t> trimmed_offsets() const;

@@ -38,7 +38,7 @@ Reply post_to_link(Call& call) {
 Reply post_failback(Call& call) {
   ops::LinkFailbackOptions options;
   call.named(options.name).take("topics", options.topics, "--topic").take("force", options.force);
-  return call.dry_run(options.dry_run).run(ops::link_failback, options);
+  return call.take("lossless", options.lossless).dry_run(options.dry_run).run(ops::link_failback, options);
 }
 
 Reply post_rewind(Call& call) {

@@ -120,6 +120,8 @@ void add_link_commands(CLI::App& program, Session& session) {
                 "Only show which records would be removed from this cluster");
   back.add_flag("--force", failback.force,
                 "Continue although records were, or may have been, trimmed from the promoted copy");
+  back.add_flag("--lossless", failback.lossless,
+                "Change nothing if this cluster has records that the other one lacks");
   CLI::App& again = *link.add_subcommand(
       "rewind", "Copy source records again from an earlier position (aggregation flows only)");
   LinkRewindOptions& rewind = bind(again, session, link_rewind, print_rewind);

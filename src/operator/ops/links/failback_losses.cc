@@ -94,7 +94,7 @@ Status count_losses(Session& session, FailbackCut& cut) {
   session.report.warn_last(fmt::format(
       "{0}-{1}: the failback also aborts {2} before COMMON-END, because only this cluster has committed the "
       "transaction. To save them before the failback, run 'tributary consume {0} -p {1} -o {3}:end "
-      "--read-committed'. After it, omit --read-committed",
+      "--read-committed'. Afterward, they cannot be told from other aborted records",
       cut.topic, cut.partition, number_of(cut.aborted->records, "record"), *cut.aborted->first));
   return {};
 }

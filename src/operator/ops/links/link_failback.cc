@@ -17,6 +17,10 @@
 namespace tributary::ops {
 namespace {
 
+constexpr std::string_view kStopConsumers =
+    "Stop its consumers, and repeat the command. A consumer that was killed remains a member until its "
+    "session times out";
+
 // A link that has not reached its source knows nothing of the topics there.
 std::string doubt_about(const LinkStatus& link) {
   if (link.state == "running" || link.state == "degraded") return {};
@@ -163,6 +167,8 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
   std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
   TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(names));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
+  TRIBUTARY_ASSIGN(const OffsetList stable_ends,
+                   list_offsets(session.cluster(), metadata, kLatest, Isolation::kReadCommitted));
   TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(session.cluster(), metadata, kEarliest));
   std::vector<FailbackCut> cuts;
   for (const LinkReturn& offer : returns) {
@@ -182,22 +188,50 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
                       until,
                       {},
                       trim_of(offer, static_cast<size_t>(partition.index))});
+      TRIBUTARY_ASSIGN(cuts.back().stable,
+                       offset_in(stable_ends, {offer.topic, partition.index}, "last stable"));
     }
   }
   return cuts;
 }
 
 // A failback must remain possible if the records that it deletes are unreadable.
-Status count_all_losses(Session& session, std::vector<FailbackCut>& cuts, bool dry_run) {
+Status count_all_losses(Session& session, std::vector<FailbackCut>& cuts,
+                        const LinkFailbackOptions& options) {
   for (FailbackCut& cut : cuts) {
     const Status counted = count_losses(session, cut);
     if (counted) continue;
-    if (dry_run || counted.error().code == Errc::kCancelled) return counted;
+    if (options.dry_run || options.lossless || counted.error().code == Errc::kCancelled) return counted;
     session.report.warn_last("cannot determine which records the failback deletes or aborts: " +
                              counted.error().message);
     break;
   }
   return {};
+}
+
+Status check_lossless(const std::vector<FailbackCut>& cuts) {
+  for (const FailbackCut& cut : cuts) {
+    const int64_t records = cut.records.value() + cut.aborted.value().records;
+    if (records == 0) continue;
+    return fail(
+        Errc::kDenied,
+        fmt::format("{}-{} has {} that the other cluster lacks, so --lossless has changed nothing. To "
+                    "keep them, complete the failback and the promotion in that cluster first",
+                    cut.topic, cut.partition, number_of(records, "record")));
+  }
+  return {};
+}
+
+void note_open_transactions(Session& session, const std::vector<FailbackCut>& cuts) {
+  for (const FailbackCut& cut : cuts) {
+    if (cut.stable >= cut.end || cut.end == cut.common) continue;
+    session.report.warn_last(fmt::format(
+        "{}-{} has an open transaction at offset {}, so neither --read-committed nor an aggregation flow can "
+        "read "
+        "the records after it. Before you save records or fail back, wait until it times out, or end it with "
+        "'tributary txn abort'",
+        cut.topic, cut.partition, cut.stable));
+  }
 }
 
 // Other records will get the offsets that are cut, and a group that has committed one of them would skip
@@ -217,6 +251,9 @@ Status take_back_offsets(Session& session, const std::vector<FailbackCut>& cuts,
         lower[offset->first] = std::min(offset->second.offset, cut.common);
     }
     if (lower.empty()) continue;
+    if (dry_run && !group.state.empty() && group.state != "Empty")
+      session.report.warn_last(fmt::format("group {} has members, so the failback cannot rewind it yet. {}",
+                                           group.name, kStopConsumers));
     PartitionErrors codes;
     if (!dry_run) {
       TRIBUTARY_ASSIGN(codes, commit_offsets(session.cluster(), group.name, kind, lower));
@@ -225,9 +262,9 @@ Status take_back_offsets(Session& session, const std::vector<FailbackCut>& cuts,
       if (codes[id] != wire::ErrorCode::kNone)
         return fail(Errc::kDenied,
                     fmt::format("group {} {} read records of {}-{} that the failback deletes, and cannot be "
-                                "rewound to offset {}: {}. Stop its consumers, and repeat the command",
+                                "rewound to offset {}: {}. {}",
                                 group.name, is_share ? "may have" : "has", id.first, id.second, offset,
-                                wire::error_name(codes[id])));
+                                wire::error_name(codes[id]), kStopConsumers));
       session.report.note(fmt::format("group {} {} to offset {} of {}-{}", group.name,
                                       dry_run ? "would be rewound" : "is rewound", offset, id.first,
                                       id.second));
@@ -277,7 +314,9 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   TRIBUTARY_ASSIGN(const auto returns, choose(session, link, options));
   TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
   for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
-  TRIBUTARY_TRY(count_all_losses(session, cuts, options.dry_run));
+  TRIBUTARY_TRY(count_all_losses(session, cuts, options));
+  if (options.lossless) TRIBUTARY_TRY(check_lossless(cuts));
+  note_open_transactions(session, cuts);
   note_compacted_topics(session, cuts);
   TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
   if (options.topics.empty()) report_blocked(session, link);

@@ -101,10 +101,12 @@ std::string describe_open_transactions(Session& session, const LinkChanges& leav
       [&](const Metadata& topics) { return find_known_open_transactions(cluster, topics); });
   if (!open || open->empty()) return {};
   const OpenTransaction& first = *open->begin();
+  std::set<int64_t> producers;
+  for (const OpenTransaction& one : *open) producers.insert(one.producer_id);
   return fmt::format(
       "{} transaction(s) are open, the first in {}-{} at offset {}; those that are open at the end of the "
       "copy are aborted in this cluster, even if they commit at the source",
-      open->size(), first.partition.first, first.partition.second, first.first_offset);
+      producers.size(), first.partition.first, first.partition.second, first.first_offset);
 }
 
 // A source that does not answer may have more than it has last told.

@@ -92,6 +92,57 @@ void failback_may_not_read_the_records(Site& site) {
   EXPECT(says(eu.attempt("link failback central"), 0, {"cannot determine which records"}));
 }
 
+void failback_warns_of_what_stands_in_its_way(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  Teller open(site, "open"), done(site, "done");
+  open.send("orders", 1);
+  cut_the_link(platform, 1);
+  done.send("orders", 2).commit();
+  fail_over(site, platform);
+  const char* warning = "orders-0 has an open transaction at offset 0";
+  EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {warning}));
+  eu.tool("txn abort open");
+  EVENTUALLY(!has(eu.attempt("link failback central --dry-run").errors, warning));
+  os::Process& reader = eu.begin("consume orders --group billing -o start");
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"group billing has members"}));
+  EXPECT(says(eu.attempt("link failback central"), 1, {"Stop its consumers"}) && reader.runs());
+}
+
+void lossless_failback_waits_for_the_other_cluster(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  Teller one(site, "one");
+  one.send("orders", 1);
+  cut_the_link(platform, 1);
+  one.commit();
+  fail_over(site, platform);
+  EXPECT(says(eu.attempt("link failback central --lossless"), 1, {"orders-0 has 1 record that"}));
+  centre.produce("eu.orders", {"<value-2>", "<value-3>"});
+  const auto last_step = [&] { return centre.attempt("link failback eu --topic eu.orders --lossless"); };
+  EVENTUALLY(says(last_step(), 1, {"eu.orders-0 has 2 records that the other cluster lacks"}));
+  eu.tool("link failback central");
+  EVENTUALLY(eu.attempt("link promote central"));
+  EVENTUALLY(last_step());
+  EVENTUALLY(numbers_of(centre, "eu.orders") == Ids{2, 3} && numbers_of(eu, "orders") == Ids{2, 3});
+}
+
+void quick_verify_finds_them(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  Teller one(site, "one"), two(site, "two");
+  one.send("orders", 1).send("orders", 2);
+  two.send("orders", 3);
+  cut_the_link(platform, 3);
+  one.commit();
+  two.abort();
+  fail_over(site, platform);
+  for (const char* options : {"--output json", "--output json --deep"})
+    EVENTUALLY(platform.run("verify", options).json().at("missing") == 2);
+}
+
 void leftovers_include_them(Site& site) {
   Platform platform(site);
   platform.begin();
@@ -118,7 +169,10 @@ void leftovers_include_them(Site& site) {
 
 const Subject kSubject("lost-commits",
                        {SCENARIO(failback_counts_them), SCENARIO(failback_ignores_whole_transactions),
-                        SCENARIO(failback_may_not_read_the_records), SCENARIO(leftovers_include_them)});
+                        SCENARIO(failback_may_not_read_the_records),
+                        SCENARIO(failback_warns_of_what_stands_in_its_way),
+                        SCENARIO(lossless_failback_waits_for_the_other_cluster),
+                        SCENARIO(quick_verify_finds_them), SCENARIO(leftovers_include_them)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::lost_commits
