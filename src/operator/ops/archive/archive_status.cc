@@ -40,6 +40,20 @@ Json lag_json(const ArchiveTopicLag& topic) {
           {"hourly_files_until", complete > 0 ? Json(to_rfc3339(complete)) : Json(nullptr)}};
 }
 
+// With the default interval, the files of an hour are complete 70 minutes after it has begun.
+void note_late_hourly_files(Session& session, const ArchiveStatus& status) {
+  constexpr TimestampMs kLateAfterMs = 80 * 60'000;
+  for (const ArchiveTopicLag& topic : status.topics) {
+    const TimestampMs complete = topic.hourly_complete.value_or(0);
+    if (complete == 0 || session.now() - complete < kLateAfterMs) continue;
+    session.report.warn_last(
+        fmt::format("the hourly files of {} are known to be complete only until {}. Later records, and the "
+                    "_SUCCESS markers of "
+                    "their hours, may wait until the current hour has ended",
+                    topic.topic, to_rfc3339(complete)));
+  }
+}
+
 }  // namespace
 
 Json to_json(const ArchiveFault& fault) {
@@ -84,6 +98,7 @@ Result<ArchiveStatus> archive_status(Session& session, const ArchiveStatusOption
   for (const ArchiveFault& fault : status.faults)
     session.report.failure(fault.broker < 0 ? "archive" : fmt::format("broker {}", fault.broker),
                            fault.reason);
+  if (status.faults.empty()) note_late_hourly_files(session, status);
   if (unreached) {
     session.report.end_early(*unreached);
   } else if (status.topics.empty() && status.faults.empty()) {

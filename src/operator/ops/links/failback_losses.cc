@@ -17,8 +17,8 @@ namespace {
 
 struct CutPart {
   int64_t records = 0;  // transaction markers do not count
-  std::set<ProducerId>
-      committed;  // their first marker is a commit, and its transaction may have begun before
+  // Producers whose first marker commits a transaction that may have begun before the common end.
+  std::set<ProducerId> committed;
 };
 
 // A producer's sequence numbers start at 0 in each epoch, and no transaction continues in a new epoch.
@@ -94,7 +94,7 @@ Status count_losses(Session& session, FailbackCut& cut) {
   session.report.warn_last(fmt::format(
       "{0}-{1}: the failback also aborts {2} before COMMON-END, because only this cluster has committed the "
       "transaction. To save them before the failback, run 'tributary consume {0} -p {1} -o {3}:end "
-      "--read-committed'. Afterward, they cannot be told from other aborted records",
+      "--read-committed'. Afterward, they cannot be distinguished from other aborted records",
       cut.topic, cut.partition, number_of(cut.aborted->records, "record"), *cut.aborted->first));
   return {};
 }

@@ -55,6 +55,24 @@ void killed_during_last_upload(Site& site) {
   says(site.attempt("restore orders --wait"), 1, {"may have a gap at its end", "restored 1 records"});
 }
 
+// The marker's timestamp is in the current hour, so the old record waits with it.
+void late_files_are_reported(Site& site) {
+  use_hourly_files(site, "orders");
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  write_hour(site, "orders", 0);
+  EVENTUALLY(!keys_with({".avro"}).empty());
+  Teller(site, "late").send("orders", 1, "key", 3).commit();
+  wait_for_upload("orders", 102);
+  site.kill({1});
+  site.form({1});
+  status_says(site, 0, {"the hourly files of orders are known to be complete only until"});
+  EXPECT(hourly_rows().empty());
+  os::sleep(kHour);
+  EVENTUALLY(hourly_rows() == Ids{1});
+  EVENTUALLY(!has(site.attempt("archive status").errors, "complete only until"));
+}
+
 void markers_in_a_gap(Site& site) {
   start_with_orders(site);
   Teller one(site, "one"), two(site, "two"), slow(site, "slow");
@@ -154,8 +172,9 @@ void election_cuts_off_a_commit(Site& site) {
 
 const Subject kSubject("archive-transactions",
                        {SCENARIO(deleted_behind_open_one), SCENARIO(killed_during_last_upload),
-                        SCENARIO(markers_in_a_gap), SCENARIO(mirror_passes_a_lost_abort_marker),
-                        SCENARIO(span_ends_in_a_transaction), SCENARIO(election_cuts_off_a_commit)});
+                        SCENARIO(late_files_are_reported), SCENARIO(markers_in_a_gap),
+                        SCENARIO(mirror_passes_a_lost_abort_marker), SCENARIO(span_ends_in_a_transaction),
+                        SCENARIO(election_cuts_off_a_commit)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_transactions
