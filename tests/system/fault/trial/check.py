@@ -248,5 +248,5 @@ class Check:
         """A broker that has time to stop leaves everything in order for its next start."""
         for output in sorted(self.directory.glob("brokers/*/*.out")):
             for text in output.read_text(errors="replace").splitlines():
-                if "not shut down cleanly" in text:
+                if "unclean shutdown, the next start" in text:
                     yield f"unclean: broker {output.stem}: {text}"

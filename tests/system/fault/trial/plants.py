@@ -1,11 +1,13 @@
 """Damages to a run that is over, each of which the checks must find: a check that cannot fail shows nothing."""
 import collections
 import pathlib
+import re
 import shutil
 import struct
 import tarfile
 import tempfile
 
+from harness import ROOT
 from trial import check
 from trial.brokers import IDS
 from trial.load import TOPIC
@@ -68,9 +70,12 @@ def read_aborted(run):
 
 
 def stopped_uncleanly(work):
+    """The message comes from the broker's source, so the self-test fails if it is reworded and the checker is not."""
+    source = (ROOT / "src/broker/broker.cc").read_text()
+    [message] = re.findall(r'"(.*)", closed\.error\(\)\.message', source)
     place = work / "brokers/1"
     place.mkdir(parents=True)
-    (place / "1.out").write_text("2026-01-01 00:00:00.000 error not shut down cleanly: the disk is gone\n")
+    (place / "1.out").write_text(f"2026-01-01 00:00:00.000 critical {message.format('the disk is gone')}\n")
 
 
 # ---- logs
