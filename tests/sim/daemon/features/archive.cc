@@ -111,7 +111,7 @@ class Restores final : public Workload {
           fmt::format("restore {} --into {} --cluster {} --wait", topic.name, target, cluster_id_);
       const Outcome done = run_tool(cluster.command(line), {}, 20 * kMinute);
       if (done.code < 0) found("no way out", "tributary {} does not end: {}", line, done.errors);
-      if (!is_whole && done.errors.find("the topic exists; give") != std::string::npos)
+      if (!is_whole && done.errors.find(kRestoreIsOutdated) != std::string::npos)
         cluster.tool("topic delete {}", target);
       return done.complaint();
     });

@@ -79,9 +79,22 @@ void batch_begins_with_a_later_record(Site& site) {
   EXPECT(is_in<std::string>("2", site.read("span")));
 }
 
+void repeated_after_new_records(Site& site) {
+  use_bucket(site, "orders");
+  site.start_alone();
+  create_filled(site, "orders", 1);
+  for (int attempt = 0; attempt < 2; ++attempt) site.tool("restore orders --into copy --wait");
+  write_hour(site, "orders", 1);
+  wait_for_upload("orders", 200);
+  says(site.attempt("restore orders --into copy --wait"), 1, {kRestoreIsOutdated, "delete the topic first"});
+  site.tool("topic delete copy");
+  site.tool("restore orders --into copy --wait");
+  site.expect_records("copy", Range{0, 200});
+}
+
 const Subject kSubject("archive-restore",
                        {SCENARIO(nothing_to_restore), SCENARIO(deleted_topics), SCENARIO(groups_with_a_gap),
-                        SCENARIO(batch_begins_with_a_later_record)});
+                        SCENARIO(batch_begins_with_a_later_record), SCENARIO(repeated_after_new_records)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_restore

@@ -4,6 +4,9 @@
 
 namespace tributary::sim::daemon {
 
+// What a repeated restore says if the archive has grown. Few seeds get there, so a scenario checks the words.
+inline constexpr const char* kRestoreIsOutdated = "an earlier restore into it has finished";
+
 struct Bucket {
   enum class Mood {
     kWorking,
