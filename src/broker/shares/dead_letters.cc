@@ -41,6 +41,9 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
   void read(const replica::Partition& source) {
     constexpr size_t kReadBytes = 512 << 10;
     const Offset from = failed_.front().first;
+    // A new leader's high watermark can be below records that its predecessor has delivered.
+    if (from >= source.high_watermark() && from < source.log().end_offset())
+      return give_up("the partition's new leader waits for its followers before it can read the records");
     auto plan =
         plan_share_read(shard_, source, {from, kReadBytes, storage::Isolation::kHighWatermark, true}, [] {});
     const bool is_gone = plan ? plan->gone_until.has_value() : plan.error().code == Errc::kOutOfRange;

@@ -26,10 +26,14 @@ void start(Site& site, int nodes = 1) {
   nodes == 1 ? site.start_alone() : site.form();
 }
 
-void write_batch(const Site& site, const Range& values, int partition = 0) {
+std::vector<uint8_t> batch_of(const Range& values) {
   wire::BatchBuilder batch({});
   for (const std::string& value : Words(values)) batch.append(wall_ms(), std::nullopt, as_bytes(value));
-  EXPECT(produce_at_leader(site.cluster, {"jobs", partition}, batch.build()).error == kNone);
+  return batch.build();
+}
+
+void write_batch(const Site& site, const Range& values, int partition = 0) {
+  EXPECT(produce_at_leader(site.cluster, {"jobs", partition}, batch_of(values)).error == kNone);
 }
 
 // The group will begin with a batch of ten records.
@@ -240,6 +244,41 @@ void dead_letter_topic_is_missing(Site& site) {
   site.tool("topic create dlq.jobs -c {}", kTakesLetters);
   site.expect_records("dlq.jobs", Range{0, 3});
   EVENTUALLY(next.start() == 10 && !letters_are_blocked(site));
+}
+
+// Broker 5 has the records, but has not heard that they are committed. It cannot commit them alone.
+void dead_letters_wait_for_the_high_watermark(Site& site) {
+  start(site, 3);
+  site.tool("topic create dlq.jobs -p 1");
+  site.tool("config set --group workers {} {}", kEarliest, kLetters);
+  site.tool("topic create jobs -p 1 -c min.insync.replicas=2");
+  Worker worker(site);
+  EXPECT(worker.take().empty());  // the internal topics are now on the first three brokers
+  worker.session.reset();
+  site.make_brokers({4, 5, 6});
+  site.form({4, 5, 6});
+  site.place("jobs", {4, 5, 6});
+  client::Cluster producer = site.cluster.connect(10 * kSecond);
+  const auto write = [&](const Range& values) {
+    EXPECT(produce(producer, 4, {"jobs", 0}, batch_of(values)).error == kNone);
+  };
+  write({0, 1});  // it is connected, and both followers are fetching
+  EXPECT(worker.take() == "0" && worker.accept(0, 0));
+  site.pause({6});
+  os::Thread& writer = os::start_thread(os::current_process(), [&] { write({1, 10}); });
+  os::sleep(100 * kMillisecond);
+  site.cut(4, 5);
+  site.resume({6});
+  os::join(writer);
+  EXPECT(worker.take() == "1-9" && worker.reject(1, 2) && worker.accept(3, 9));
+  site.kill({4, 6});
+  worker.session.reset();
+  EVENTUALLY(site.partition("jobs").leader == 5);
+  site.tool("topic alter-config dlq.jobs --set {}", kTakesLetters);
+  EVENTUALLY(worker.take().empty());
+  THROUGHOUT(3 * kSecond, site.partition("dlq.jobs").end == 0);
+  site.start({6});
+  site.expect_records("dlq.jobs", Range{1, 3});
 }
 
 void dead_letter_topic_is_forbidden(Site& site) {
@@ -590,6 +629,7 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(min_bytes),
                                   SCENARIO(cold_reads_are_not_all_kept),
                                   SCENARIO(dead_letter_topic_is_missing),
+                                  SCENARIO(dead_letters_wait_for_the_high_watermark),
                                   SCENARIO(dead_letter_topic_is_forbidden),
                                   SCENARIO(dead_letter_is_too_large),
                                   SCENARIO(dead_letter_topic_is_compacted),
