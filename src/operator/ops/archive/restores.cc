@@ -116,11 +116,11 @@ std::nullopt_t refuse_existing(Session& session, const std::string& topic, const
   return std::nullopt;
 }
 
-std::nullopt_t refuse_finished(Session& session, const std::string& topic) {
-  session.report.failure(topic,
-                         "the topic exists, and an earlier restore into it has finished, but the topic or "
-                         "the archive has changed since. To get the records that the archive has now, "
-                         "choose another name with --into, or delete the topic first");
+std::nullopt_t refuse_outdated(Session& session, const std::string& topic) {
+  session.report.failure(
+      topic,
+      "the topic exists, and is from an earlier restore, but it or the archive has changed since. To get the "
+      "records that the archive has now, choose another name with --into, or delete the topic first");
   return std::nullopt;
 }
 
@@ -343,8 +343,7 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
       // The records may come from an equal command that has begun since the record was read.
       TRIBUTARY_ASSIGN(const Json latest, read_restore_record(session.cluster(), order.into));
       if (latest != record) return plan_restore(session, options, source, topic);
-      return order.stage == Stage::kDone ? refuse_finished(session, order.into)
-                                         : refuse_existing(session, order.into, record);
+      return refuse_outdated(session, order.into);
     }
   }
   if (order.stage <= Stage::kCreated) {

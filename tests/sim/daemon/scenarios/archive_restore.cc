@@ -92,9 +92,28 @@ void repeated_after_new_records(Site& site) {
   site.expect_records("copy", Range{0, 200});
 }
 
+// The first command has ended after it created the topic.
+void repeated_after_new_partitions(Site& site) {
+  use_bucket(site, "orders");
+  site.start_alone();
+  create_filled(site, "orders", 1);
+  os::Process& first = site.begin("restore orders --into copy --wait");
+  while (!has(site.log(1), "created topic copy")) os::sleep(kMillisecond / 100);
+  os::kill(first);
+  site.tool("topic add-partitions orders -n 1");
+  write_hour(site, "orders", 0, 1);
+  wait_for_upload("orders", 100, 1);
+  says(site.attempt("restore orders --into copy --wait"), 1, {kRestoreIsOutdated, "delete the topic first"});
+  site.tool("topic delete copy");
+  site.tool("restore orders --into copy --wait");
+  site.expect_records("copy", Range{0, 100}, 1);
+  site.wait_until_healthy();
+}
+
 const Subject kSubject("archive-restore",
                        {SCENARIO(nothing_to_restore), SCENARIO(deleted_topics), SCENARIO(groups_with_a_gap),
-                        SCENARIO(batch_begins_with_a_later_record), SCENARIO(repeated_after_new_records)});
+                        SCENARIO(batch_begins_with_a_later_record), SCENARIO(repeated_after_new_records),
+                        SCENARIO(repeated_after_new_partitions)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_restore

@@ -5,7 +5,7 @@
 namespace tributary::sim::daemon {
 
 // What a repeated restore says if the archive has grown. Few seeds get there, so a scenario checks the words.
-inline constexpr const char* kRestoreIsOutdated = "an earlier restore into it has finished";
+inline constexpr const char* kRestoreIsOutdated = "is from an earlier restore";
 
 struct Bucket {
   enum class Mood {
