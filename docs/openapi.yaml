@@ -2047,8 +2047,8 @@ components:
       allOf: [{$ref: '#/components/schemas/MirrorChoice'}]
       type: object
       properties:
-        force: {type: boolean, description: Continues even if records may have been trimmed from the promoted copy.}
-        lossless: {type: boolean, description: Changes nothing if this cluster has records that the other one lacks.}
+        force: {type: boolean, description: Continues even if the promoted copy was trimmed or open transactions cannot be aborted.}
+        lossless: {type: boolean, description: Changes nothing if this cluster has open transactions or records that the other one lacks.}
     MirrorState:
       type: object
       required: [topic, state]

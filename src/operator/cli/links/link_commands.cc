@@ -119,9 +119,10 @@ void add_link_commands(CLI::App& program, Session& session) {
   back.add_flag("-d,--dry,--dry-run", failback.dry_run,
                 "Only show which records would be removed from this cluster");
   back.add_flag("--force", failback.force,
-                "Continue although records were, or may have been, trimmed from the promoted copy");
+                "Continue although records may have been trimmed from the promoted copy, or open "
+                "transactions cannot be aborted");
   back.add_flag("--lossless", failback.lossless,
-                "Change nothing if this cluster has records that the other one lacks");
+                "Change nothing if this cluster has open transactions, or records that the other one lacks");
   CLI::App& again = *link.add_subcommand(
       "rewind", "Copy source records again from an earlier position (aggregation flows only)");
   LinkRewindOptions& rewind = bind(again, session, link_rewind, print_rewind);

@@ -5,6 +5,7 @@
 
 #include "common/wording.h"
 #include "links/diverged_subjects.h"
+#include "links/failback_fencing.h"
 #include "links/failback_losses.h"
 #include "links/link_effects.h"
 #include "tributary/link/mirror_topic.h"
@@ -211,6 +212,11 @@ Status count_all_losses(Session& session, std::vector<FailbackCut>& cuts,
 
 Status check_lossless(const std::vector<FailbackCut>& cuts) {
   for (const FailbackCut& cut : cuts) {
+    if (cut.stable < cut.end)
+      return fail(Errc::kDenied,
+                  fmt::format("{}-{} has an open transaction, so --lossless has changed nothing. Stop its "
+                              "producer, and wait until it times out or end it with 'tributary txn abort'",
+                              cut.topic, cut.partition));
     const int64_t records = cut.records.value() + cut.aborted.value().records;
     if (records == 0) continue;
     return fail(
@@ -277,7 +283,7 @@ Status take_back_offsets(Session& session, const std::vector<FailbackCut>& cuts,
 void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cuts) {
   std::set<std::string> topics;
   for (const FailbackCut& cut : cuts)
-    if (cut.end > cut.common) topics.insert(cut.topic);
+    if (cut.end > cut.common || cut.stable < cut.end) topics.insert(cut.topic);
   for (const std::string& topic : topics) {
     const auto policy =
         read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, "cleanup.policy");
@@ -327,6 +333,7 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   for (const LinkReturn& offer : returns)
     sources[offer.topic] = link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).topic;
   note_diverged_subjects(session, link, sources);
+  TRIBUTARY_TRY(fence_open_transactions(session, cuts, options));
   if (options.dry_run) return cuts;
   std::vector<ConfigChange> changes;
   for (const LinkReturn& offer : returns)

@@ -110,6 +110,49 @@ void failback_warns_of_what_stands_in_its_way(Site& site) {
   EXPECT(says(eu.attempt("link failback central"), 1, {"Stop its consumers"}) && reader.runs());
 }
 
+// The region stays up, and its producer does not notice the failover.
+void failback_fences_an_open_transaction(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  const Handle producer = open_client(RD_KAFKA_PRODUCER, site, 1,
+                                      {{"transactional.id", "open"}, {"transaction.timeout.ms", "600000"}});
+  EXPECT(!KafkaError(rd_kafka_init_transactions(producer.get(), 60'000)));
+  EXPECT(!KafkaError(rd_kafka_begin_transaction(producer.get())));
+  send_record(producer, {"orders", 0}, "key", "<value-1>");
+  EVENTUALLY(numbers_of(centre, "eu.orders", "") == Ids{1});
+  Teller elsewhere(site, "elsewhere");
+  elsewhere.send("bids", 2);
+  centre.tool("link failover eu");
+  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(eu.attempt("link failback central --dry-run"));
+  const Outcome preview = eu.attempt("link failback central --dry-run");
+  EXPECT(says(eu.attempt("link failback central --lossless"), 1, {"orders-0 has an open transaction"}));
+  EXPECT(says(preview, 0, {"would abort the open transaction of 'open'"}));
+  EXPECT(has(eu.tool("txn describe open"), "Ongoing"));
+  EXPECT(says(eu.attempt("link failback central"), 0, {"has aborted the open transaction of 'open'"}));
+  EVENTUALLY(eu.attempt("link promote central"));
+  EXPECT(KafkaError(rd_kafka_commit_transaction(producer.get(), 60'000)) != nullptr);
+  elsewhere.commit();
+  EXPECT(numbers_of(eu, "orders").empty());
+}
+
+void failback_may_not_fence(Site& site) {
+  Platform platform(site);
+  platform.use_acls();
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  Teller open(site, "open");
+  open.send("orders", 1);
+  cut_the_link(platform, 1);
+  fail_over(site, platform);
+  eu.tool("acl add User:ANONYMOUS -o describe --transactional-id open --force");
+  EVENTUALLY(eu.attempt("txn describe open"));
+  os::sleep(kSecond);  // until all brokers have the ACL
+  EXPECT(says(eu.attempt("link failback central"), 1, {"cannot abort the open transactions", "--force"}));
+  EXPECT(says(eu.attempt("link failback central --force"), 0, {"cannot abort the open transactions"}));
+}
+
 void lossless_failback_waits_for_the_other_cluster(Site& site) {
   Platform platform(site);
   platform.begin();
@@ -171,6 +214,7 @@ const Subject kSubject("lost-commits",
                        {SCENARIO(failback_counts_them), SCENARIO(failback_ignores_whole_transactions),
                         SCENARIO(failback_may_not_read_the_records),
                         SCENARIO(failback_warns_of_what_stands_in_its_way),
+                        SCENARIO(failback_fences_an_open_transaction), SCENARIO(failback_may_not_fence),
                         SCENARIO(lossless_failback_waits_for_the_other_cluster),
                         SCENARIO(quick_verify_finds_them), SCENARIO(leftovers_include_them)});
 
