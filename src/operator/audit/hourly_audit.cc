@@ -48,13 +48,19 @@ class FilesOfPartition {
   void check();
 
  private:
+  archive::PartitionAddress address() const {
+    return {subject_.cluster_id, subject_.topic, subject_.topic_id, subject_.partition};
+  }
   Range judged() const { return log_.span.within({0, filed_.until}); }
   std::span<const HourlyFile> files_of(const Log::Hour& hour) const;
   Result<bool> compare(Range range, bool counts);
   Status examine(Range range, bool is_overlap);
   Status check_names();
   bool has_all_files(const archive::FilesNote& note) const;
+  Status check_group(Range range);
   Status check_notes(size_t first_finding);
+  bool has_rows_in_scope(const archive::FilesNote& note) const;
+  Status check_late_groups();
   void check_rest();
 
   HourlyPlace& place_;
@@ -77,6 +83,7 @@ Result<bool> FilesOfPartition::compare(Range range, bool counts) {
   RecordReader reader(place_.side, {subject_.topic, subject_.partition}, log_.stable);
   TRIBUTARY_TRY(reader.for_each(range, [&](const Record& record) -> Status {
     if (record.time < place_.scope.from.value_or(INT64_MIN) || record.epoch > filed_.epoch) return {};
+    if (record.offset >= log_.span.until && record.time >= place_.scope.until.value_or(INT64_MAX)) return {};
     ledger.owe(record.offset, Debt::kNoRow);
     times[static_cast<size_t>(record.offset - range.from)] = record.time;
     return {};
@@ -167,25 +174,52 @@ bool FilesOfPartition::has_all_files(const archive::FilesNote& note) const {
   });
 }
 
+Status FilesOfPartition::check_group(Range range) {
+  while (!range.empty()) {
+    const Range part = range.within({0, range.from + kQuickOffsets});
+    TRIBUTARY_TRY(compare(part, false));
+    range.from = part.until;
+    if (!place_.scope.is_deep) break;
+  }
+  if (!range.empty())
+    place_.report(Kind::kUnchecked, subject_, range,
+                  "a file with rows for these offsets is missing; --deep lists the records");
+  return {};
+}
+
 // Late records have files in the folders of earlier hours, which only the note of their group names.
 Status FilesOfPartition::check_notes(size_t first_finding) {
   if (judged().empty()) return {};
-  const archive::PartitionAddress address{subject_.cluster_id, subject_.topic, subject_.topic_id,
-                                          subject_.partition};
-  TRIBUTARY_ASSIGN(const auto notes, list_file_notes(place_.side, address, judged().from));
+  TRIBUTARY_ASSIGN(const auto notes, list_file_notes(place_.side, address(), judged().from));
   std::vector<Range> named;
   for (const Finding& finding : std::span(place_.audit.findings).subspan(first_finding))
     named.push_back(finding.offsets);
   for (const archive::FilesNote& note : notes | std::views::reverse) {
     if (has_all_files(note)) continue;
-    for (const Range& range : without(judged().within({note.from, note.until}), named)) {
-      const Range first = range.within({0, range.from + kQuickOffsets});
-      TRIBUTARY_TRY(compare(first, false));
-      if (first != range)
-        place_.report(Kind::kUnchecked, subject_, {first.until, range.until},
-                      "a file with rows for these offsets is missing; --deep lists the records");
-    }
+    for (const Range& range : without(judged().within({note.from, note.until}), named))
+      TRIBUTARY_TRY(check_group(range));
   }
+  return {};
+}
+
+bool FilesOfPartition::has_rows_in_scope(const archive::FilesNote& note) const {
+  const auto next = note.hours.lower_bound(archive::hour_of(place_.scope.from.value_or(0), place_.zone));
+  if (next == note.hours.end()) return note.count > note.hours.size();  // it lists only the earliest hours
+  return *next <= archive::hour_of(*place_.scope.until - 1, place_.zone);
+}
+
+// The span ends at the first record or marker with a timestamp from --to on. Older records can follow it.
+Status FilesOfPartition::check_late_groups() {
+  const Range later{log_.span.until, std::min(filed_.until, log_.stable)};
+  if (!place_.scope.until || later.empty()) return {};
+  TRIBUTARY_ASSIGN(const auto notes, list_file_notes(place_.side, address(), later.from));
+  std::vector<Range> groups;
+  for (const archive::FilesNote& note : notes) {
+    if (has_rows_in_scope(note) && (place_.scope.is_deep || !has_all_files(note)))
+      groups.push_back({note.from, note.until});
+  }
+  for (const Range& range : without(later, without(later, std::move(groups))))
+    TRIBUTARY_TRY(check_group(range));
   return {};
 }
 
@@ -221,6 +255,8 @@ void FilesOfPartition::check() {
     checked = compare(rest.within({0, rest.from + kWindow}), true).map([&](bool) { rest.from += kWindow; });
   }
   if (!checked) place_.report(Kind::kUnchecked, subject_, rest, checked.error().message);
+  if (const Status late = check_late_groups(); !late)
+    place_.report(Kind::kUnchecked, subject_, {log_.span.until, log_.stable}, late.error().message);
   check_rest();
   std::ranges::move(tallies_, std::back_inserter(place_.audit.files));
 }

@@ -83,7 +83,9 @@ void add_platform_verify(CLI::App& platform, Session& session) {
   auto& options = bind(command, session, platform_verify);
   add_platform_options(command, options, "Authenticate as admin with the secrets in this directory");
   command.add_option("--from", options.from, "Check only records from this time on")->type_name("TIME");
-  command.add_option("--to", options.to, "Check only records before this time")->type_name("TIME");
+  command
+      .add_option("--to", options.to, "End each partition at its first record or marker from this time on")
+      ->type_name("TIME");
   command.add_flag("--deep", options.deep, "Also read and compare all records and rows");
 }
 

@@ -13,11 +13,15 @@ namespace {
 
 constexpr size_t kMostWarnings = 10;  // of one cluster, in the table
 
-// Returns the differences that are no faults.
+// Returns the differences that are no faults, and what running links leave undone.
 std::vector<std::string> mild_differences(const ClusterState& state) {
   std::vector<std::string> texts;
   for (const Deviation& deviation : state.comparison.deviations) {
     if (deviation.weight != Deviation::Weight::kFault) texts.push_back(deviation.text());
+  }
+  for (const LinkStatus& link : state.links) {
+    if (link.state == "running" && !link.reason.empty())
+      texts.push_back(fmt::format("link {}: {}", link.name, link.reason));
   }
   return texts;
 }

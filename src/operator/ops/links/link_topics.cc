@@ -200,6 +200,8 @@ Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopi
   if (link.state != "running" && link.state != "degraded")
     session.report.warn(fmt::format("link {} is {}; promotion waits for the source, 'link failover' does not",
                                     link.name, link.state));
+  if (link.state == "running" && !link.reason.empty())
+    session.report.warn(fmt::format("link {}: {}", link.name, link.reason));
   TRIBUTARY_ASSIGN(auto done, change(session, options, kPromote));
   if (!done) return done;
   std::vector<std::string> topics;
@@ -207,7 +209,9 @@ Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopi
   for (const LinkTopic& stuck : link.topics) {
     if (std::ranges::count(topics, stuck.name) > 0)
       session.report.warn_last(
-          fmt::format("the promotion of {} waits until this is resolved: {}", stuck.name, stuck.reason));
+          fmt::format("the promotion of {} waits until this is resolved: {}. A waiver does not end that "
+                      "wait; 'link failover' does",
+                      stuck.name, stuck.reason));
   }
   note_uncopied_groups(session, link, topics);
   note_diverged_subjects(session, link, sources_of(link, *done));

@@ -443,6 +443,21 @@ void promotion_waits_for_a_group_that_is_hidden(Site& site) {
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
 }
 
+void status_names_a_group_that_is_hidden(Site& site) {
+  Owing platform(site);
+  platform.use_acls();
+  platform.link()["groups"] = "billing";
+  platform.begin();
+  platform.eu.produce("orders", Range{0, 10});
+  platform.eu.tool("group seek billing --to end -t orders");
+  EVENTUALLY(has(platform.centre.tool("group list"), "billing"));
+  platform.eu.tool("acl add User:other -o read -g billing --force");
+  const char* fault = "consumer group offsets are not copied";
+  EVENTUALLY(has(platform.run("status").output, fault));
+  EXPECT(says(platform.run("status", "--strict"), 1, {fault}));
+  EXPECT(says(platform.centre.attempt("link promote eu --dry-run"), 0, {fault}));
+}
+
 void promotion_names_a_group_with_members_here(Site& site) {
   Owing platform(site);
   platform.link()["groups"] = "billing";
@@ -623,6 +638,26 @@ void files_of_a_late_hour_are_lost(Site& site) {
   EXPECT(hourly_rows().size() == 100);
 }
 
+void lost_files_follow_the_end_of_the_range(Site& site) {
+  Owing platform(site);
+  platform.use_archive("eu.orders");
+  platform.begin();
+  for (const int number : {5, 3, 7}) {
+    platform.eu.feed(fmt::format("{} <value-{}>\n", hour(number), number))
+        .tool(R"(produce orders -f '%d %v\n')");
+    EVENTUALLY(std::ranges::count(hourly_rows(), number) == 1);
+  }
+  for (const char* depth : {"", "--deep"}) {
+    const std::string range = fmt::format("--from {} --to {} {}", hour(3), hour(4), depth);
+    EVENTUALLY(platform.run("verify", range));
+    lose(keys_with({".avro"}));
+    const Outcome verified = platform.run("verify", range + " --output json");
+    EXPECT(verified.code == 1 && verified.json().at("missing") == 1);
+    platform.centre.tool("archive rewrite-hourly {}", range);
+    EXPECT(hourly_rows() == Ids{3});
+  }
+}
+
 void verify_waits_once_for_the_store(Site& site) {
   Owing platform(site);
   for (int i = 0; i < 15; ++i)
@@ -667,6 +702,8 @@ const Subject kSubject("owed-copies", {SCENARIO(first_records_of_an_empty_mirror
                                        SCENARIO(failback_of_a_topic_that_was_trimmed_here),
                                        SCENARIO(failback_of_a_copy_that_was_trimmed_after_the_common_end),
                                        SCENARIO(files_of_a_late_hour_are_lost),
+                                       SCENARIO(lost_files_follow_the_end_of_the_range),
+                                       SCENARIO(status_names_a_group_that_is_hidden),
                                        SCENARIO(mirror_archives_what_its_source_trims),
                                        SCENARIO(verify_waits_once_for_the_store)});
 
