@@ -97,6 +97,11 @@ Result<SharePlan> plan_share_read(Shard& shard, const replica::Partition& partit
   if (!archive.has_some(partition, kShareReach)) return SharePlan{{}, log.start_offset()};
   TRIBUTARY_ASSIGN(OldRecords::Read old,
                    archive.plan_read(partition, kShareReach, std::nullopt, request, loaded));
+  // The group could never return to these records, although the lost object may come back.
+  if (old.hole && old.hole->is_gap && !old.hole->is_accepted)
+    return fail(Errc::kIo, fmt::format("the archive has a gap at offset {}. Put the objects back, or run "
+                                       "'tributary archive verify {} --accept-gaps'",
+                                       request.offset, partition.name().topic));
   return old.hole ? SharePlan{{}, old.hole->offsets.until} : SharePlan{std::move(old.plan)};
 }
 

@@ -531,6 +531,31 @@ void tiered_reads(Site& site) {
   EVENTUALLY(worker.start() == 200);
 }
 
+std::string take_in_spite_of_errors(Worker& worker) {
+  const std::string got = worker.take(exactly(100));
+  return got == "KAFKA_STORAGE_ERROR" ? "" : got;
+}
+
+void gap_in_the_archive(Site& site) {
+  use_bucket(site);
+  start(site);
+  create_tiered(site, "jobs", 4);
+  site.tool("config set --group workers {}", kEarliest);
+  const Objects lost = lose(objects_of_hour("jobs", 1));
+  lose(objects_of_hour("jobs", 2));
+  Worker worker(site);
+  EVENTUALLY(take_in_spite_of_errors(worker) == "0-99");
+  EXPECT(worker.accept(0, 99));
+  THROUGHOUT(5 * kSecond, take_in_spite_of_errors(worker).empty());
+  status_says(site, 1, {"100 to 299"});
+  put_back(lost);
+  EVENTUALLY(take_in_spite_of_errors(worker) == "100-199");
+  EXPECT(worker.accept(100, 199));
+  THROUGHOUT(5 * kSecond, take_in_spite_of_errors(worker).empty());
+  site.attempt("archive verify jobs --accept-gaps");
+  EVENTUALLY(take_in_spite_of_errors(worker) == "300-399");
+}
+
 // The share coordinator prunes its log every few minutes. That must leave no gap in the archive.
 void store_is_down(Site& site) {
   use_bucket(site, "__consumer_offsets");
@@ -644,6 +669,7 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(full_disk),
                                   SCENARIO(transactions),
                                   SCENARIO(tiered_reads),
+                                  SCENARIO(gap_in_the_archive),
                                   SCENARIO(store_is_down),
                                   SCENARIO(gathered_topic),
                                   SCENARIO(access_rules)});
