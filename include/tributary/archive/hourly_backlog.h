@@ -53,6 +53,8 @@ class HourlyBacklog {
   const HourlyTarget& target_;
   HourlyTurn next_turn_;
   bool is_due_now_ = true;  // the first turn comes at once, so that faults show before the hour ends
+  // Then each upload gets a turn at once. Until that turn, an audit cannot tell that the records have files.
+  bool is_inheriting_ = false;
   std::optional<TimestampMs> retry_at_;
   std::optional<uint64_t> turn_uploads_;  // the number of uploads before the running turn; null: none runs
   TimestampMs turn_deadline_ = kNeverDue;

@@ -38,6 +38,7 @@ struct HourlyOutcome {
   TimestampMs oldest_waiting = INT64_MAX;  // their earliest timestamp
   Offset listed_end = 0;                   // of the objects that the turn has seen
   bool has_noted_hours = false;            // see archive/hour_notes.h
+  bool is_inheriting = false;  // the next objects may have records that an earlier topic has exported
 };
 
 // Returns the error that tells the operator of a gap, and of the ways out.

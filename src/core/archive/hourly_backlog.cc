@@ -35,7 +35,7 @@ void HourlyBacklog::note(const SegmentObject& object, const UploadProgress& prog
   oldest_new_ = std::min(oldest_new_, object.earliest);
   next_turn_.first_new = std::min(next_turn_.first_new, object.first);
   next_turn_.deadline = std::min(next_turn_.deadline, target_.due_of(object, now));
-  if (waiting_bytes_ >= kHourlyGroupBytes) is_due_now_ = true;
+  if (waiting_bytes_ >= kHourlyGroupBytes || is_inheriting_) is_due_now_ = true;
   check_invariants();
 }
 
@@ -72,6 +72,8 @@ void HourlyBacklog::end_turn(const HourlyOutcome& outcome, TimestampMs now) {
   oldest_listed_ = outcome.status ? outcome.oldest_waiting : 0;
   retry_at_.reset();
   if (!outcome.status) retry_at_ = now + std::min(target_.grace_ms / 2, kLongestRetryMs);
+  is_inheriting_ = outcome.is_inheriting;
+  if (is_inheriting_ && uploads_ > seen) is_due_now_ = true;
   is_done_ = has_written_all && waiting_.empty() && !is_due_now_;
   check_invariants();
 }

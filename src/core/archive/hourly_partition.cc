@@ -67,6 +67,8 @@ HourlyOutcome HourlyPartition::advance(const HourlyTurn& turn, TimestampMs now) 
   if (outcome_.status) first_new_ = INT64_MAX;
   outcome_.position = position_.value_or(HourlyPosition{});
   outcome_.has_noted_hours = hours_.stored_notes() > notes;
+  outcome_.is_inheriting =
+      may_inherit_ && (predecessors_ ? !predecessors_->empty() : turn.origin.has_value());
   options_ = {};  // a schema can be large, and most partitions are idle
   check_invariants();
   return outcome_;

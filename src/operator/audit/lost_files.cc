@@ -122,6 +122,19 @@ void report_left(ops::Report& report, const Finding& finding, std::string_view w
   report.failure(what, printable(std::string(why)));
 }
 
+// Restored records are among these until the restored topic is archived, although they have had files.
+void note_waiting_records(ops::Report& report, const std::vector<Tally>& hours) {
+  std::map<std::string, int64_t> waiting;
+  for (const Tally& hour : hours) waiting[hour.subject.topic] += hour.offsets.size() - hour.passed;
+  for (const auto& [topic, offsets] : waiting) {
+    if (offsets == 0) continue;
+    report.warn_last(
+        fmt::format("the export has not reached {} offset{} of {}, so their files are not checked. After a "
+                    "restore, run this command again when the topic is archived",
+                    offsets, offsets == 1 ? "" : "s", topic));
+  }
+}
+
 }  // namespace
 
 ops::Json to_json(const RewrittenFiles& rewritten) {
@@ -145,7 +158,9 @@ Result<RewrittenFiles> rewrite_hourly_files(ops::Session& session, const Rewrite
   const Scope scope{span.from, span.until, options.deep, {options.topics.begin(), options.topics.end()}};
   Rewriter rewriter(place, options.dry_run);
   std::vector<Finding> left;
-  for (Finding& finding : audit_hourly_files(place, scope).findings) {
+  Audit first = audit_hourly_files(place, scope);
+  note_waiting_records(session.report, first.files);
+  for (Finding& finding : first.findings) {
     const bool may_be_lost = finding.kind != Kind::kDoubled && !finding.offsets.empty();
     const size_t before = rewriter.written.files.size();
     const Status repaired = may_be_lost ? rewriter.repair(finding) : Status{};

@@ -294,6 +294,25 @@ TEST_F(HourlyBacklogs, Progress_FollowsTheFiles) {
   EXPECT_EQ(backlog.due(), kNeverDue);
 }
 
+TEST_F(HourlyBacklogs, RestoredRecords_DoNotWaitForTheEndOfTheHour) {
+  const HourlyTopic old = create();
+  upload(old, {0, 10}, oclock(9, 10));
+  ASSERT_TRUE(write(old, oclock(11)));
+  const HourlyTopic restored = create(old);
+  HourlyPartition files(target_, restored.partition(0));
+  HourlyBacklog backlog(target_);
+  const TimestampMs now = oclock(9, 30);
+  for (const OffsetRange offsets : {OffsetRange{0, 4}, OffsetRange{4, 10}, OffsetRange{10, 12}}) {
+    backlog.note(upload(restored, offsets, oclock(9, 10)), {now, now}, now);
+    ASSERT_EQ(backlog.due(), 0) << offsets.from;
+    const HourlyOutcome outcome = files.advance(backlog.start_turn(), now);
+    EXPECT_EQ(outcome.position.next, std::min<Offset>(offsets.until, 10));
+    backlog.end_turn(outcome, now);
+  }
+  backlog.note(upload(restored, {12, 14}, oclock(9, 10)), {now, now}, now);
+  EXPECT_EQ(backlog.due(), oclock(10, 10)) << "new records wait as usual";
+}
+
 TEST_F(HourlyBacklogs, FilledGap_DoesNotSpeakForTheRecordsBehindIt) {
   HourlyBacklog backlog(target_);
   backlog.begin(0, oclock(9));

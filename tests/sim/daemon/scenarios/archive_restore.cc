@@ -110,10 +110,26 @@ void repeated_after_new_partitions(Site& site) {
   site.wait_until_healthy();
 }
 
+void hourly_files_are_lost_after_a_restore(Site& site) {
+  use_hourly_files(site, "orders");
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  site.produce("orders", {"<value-1>"});
+  wait_for_upload("orders", 1);
+  says(site.attempt("archive rewrite-hourly"), 0, {"1 offset of orders", "not checked"});
+  site.tool("topic delete orders");
+  EVENTUALLY(hourly_rows() == Ids{1});
+  site.tool("restore orders --wait");
+  lose(keys_with({".avro"}));
+  EVENTUALLY(has(site.attempt("archive rewrite-hourly").output, "WRITTEN"));
+  EXPECT(hourly_rows() == Ids{1} && site.attempt("archive rewrite-hourly").errors.empty());
+}
+
 const Subject kSubject("archive-restore",
                        {SCENARIO(nothing_to_restore), SCENARIO(deleted_topics), SCENARIO(groups_with_a_gap),
                         SCENARIO(batch_begins_with_a_later_record), SCENARIO(repeated_after_new_records),
-                        SCENARIO(repeated_after_new_partitions)});
+                        SCENARIO(repeated_after_new_partitions),
+                        SCENARIO(hourly_files_are_lost_after_a_restore)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_restore
