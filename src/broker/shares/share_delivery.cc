@@ -29,9 +29,11 @@ SharePartition::Taken SharePartition::take(const share::Wish& wish, const Room& 
   const size_t limit = std::min(std::max(guess, room.least_bytes), room.most_bytes);
   const Result<ShareRecords> records = read(*from, limit);
   if (!records) {
-    taken.error = records.error().code == Errc::kCorruption ? wire::ErrorCode::kCorruptMessage
-                                                            : wire::ErrorCode::kKafkaStorageError;
-    if (*from >= partition_->log().start_offset()) shard().replicas().damage().suspect(*partition_, *from);
+    // As in Fetch, clients must retry after any fault of the archive, where an object can be put back.
+    const bool is_local = *from >= partition_->log().start_offset();
+    taken.error = is_local && records.error().code == Errc::kCorruption ? wire::ErrorCode::kCorruptMessage
+                                                                        : wire::ErrorCode::kKafkaStorageError;
+    if (is_local) shard().replicas().damage().suspect(*partition_, *from);
   } else if (records->bytes.size() > room.most_bytes && !room.takes_larger_batch) {
     pass_on();
   } else if (!records->bytes.empty() && records->bytes.size() < room.least_bytes &&

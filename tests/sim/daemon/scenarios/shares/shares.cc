@@ -556,6 +556,23 @@ void gap_in_the_archive(Site& site) {
   EVENTUALLY(take_in_spite_of_errors(worker) == "300-399");
 }
 
+// After CORRUPT_MESSAGE, a Java share consumer fails in every poll until it is restarted.
+void corrupt_object_in_the_archive(Site& site) {
+  use_bucket(site);
+  start(site);
+  create_tiered(site, "jobs", 1);
+  site.tool("config set --group workers {}", kEarliest);
+  const Objects intact = lose(stored_segments("jobs"));
+  Objects corrupt = intact;
+  corrupt.begin()->second.back() ^= 1;
+  put_back(corrupt);
+  Worker worker(site);
+  THROUGHOUT(5 * kSecond, take_in_spite_of_errors(worker).empty());
+  status_says(site, 1, {"corrupt"});
+  put_back(intact);
+  EVENTUALLY(take_in_spite_of_errors(worker) == "0-99");
+}
+
 // The share coordinator prunes its log every few minutes. That must leave no gap in the archive.
 void store_is_down(Site& site) {
   use_bucket(site, "__consumer_offsets");
@@ -670,6 +687,7 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(transactions),
                                   SCENARIO(tiered_reads),
                                   SCENARIO(gap_in_the_archive),
+                                  SCENARIO(corrupt_object_in_the_archive),
                                   SCENARIO(store_is_down),
                                   SCENARIO(gathered_topic),
                                   SCENARIO(access_rules)});
