@@ -48,8 +48,7 @@ void note_late_hourly_files(Session& session, const ArchiveStatus& status) {
     if (complete == 0 || session.now() - complete < kLateAfterMs) continue;
     session.report.warn_last(
         fmt::format("the hourly files of {} are known to be complete only until {}. Later records, and the "
-                    "_SUCCESS markers of "
-                    "their hours, may wait until the current hour has ended",
+                    "_SUCCESS markers of their hours, may wait until the current hour has ended",
                     topic.topic, to_rfc3339(complete)));
   }
 }

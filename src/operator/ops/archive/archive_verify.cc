@@ -255,8 +255,7 @@ Result<VerifiedArchive> archive_verify(Session& session, const ArchiveVerifyOpti
   if (waiting > 0) session.report.note(fmt::format("{} records are waiting to be uploaded", waiting));
   if (!to_repair.empty())
     session.report.note(
-        "the leaders are uploading the missing data that their logs still have; run this command again "
-        "afterward");
+        "if the leaders still have the missing data, they upload it now; run this command again afterward");
   if (!survey.is_own) return verified;
   if (const Status asked = ask_for_repairs(session, std::move(to_repair)); !asked)
     session.report.end_early(asked.error());

@@ -309,7 +309,8 @@ Result<LinkChanges> set_link_paused(Session& session, const LinkNameOptions& opt
   if (options.dry_run && !session.report.failed())
     session.report.footnote(
         fmt::format("link {} would {}", link.name,
-                    paused ? "copy nothing until it is resumed" : "continue where it stopped"));
+                    paused ? "copy nothing until it is resumed"
+                           : "continue where it stopped, if its source still has those records"));
   return changes;
 }
 
