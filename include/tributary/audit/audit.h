@@ -41,6 +41,7 @@ struct Scope {
   std::optional<TimestampMs> from, until;
   bool is_deep = false;
   std::set<std::string> filed_topics = {};  // whose hourly files are checked; empty: all
+  bool counts_removed_files = false;
 };
 
 // Whose offsets something is about: those of a flow's source, or of a topic with hourly files. Parts that do
@@ -87,6 +88,8 @@ struct Audit {
   std::vector<Tally> flows, files;
   int64_t lag = 0;  // offsets that are on their way
   std::vector<std::string> notes;
+  // By topic: hourly files that are gone without a finding, usually because their records are gone too.
+  std::map<std::string, int64_t> removed_files;
 };
 
 // Also stores the summary of each link in its target (ops::audit_key). Fails only if it is interrupted.

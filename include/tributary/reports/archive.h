@@ -273,7 +273,8 @@ struct HourlyTopics : List<std::string> {
 };
 inline constexpr Question<NoArguments, HourlyTopics> kHourlyTopics{kArchiveQuestion, "hourly"};
 
-struct Filed : List<> {
+// The items are the folders with the notes of the topics from which a restore has brought back records.
+struct Filed : List<std::string> {
   Offset until = 0;   // the records before it are in hourly files
   int32_t epoch = 0;  // of their log
 

@@ -105,7 +105,14 @@ Result<Parts> tell_filed(ArchiveService& service, const std::string& question) {
   TRIBUTARY_ASSIGN(const archive::PartitionAddress address, address_in(reports::kFiled.read(question)));
   TRIBUTARY_ASSIGN(const auto last, archive::last_decision(*service.store, address));
   const Offset until = !last ? 0 : last->is_done ? last->until : last->from;
-  return in_parts(reports::Filed{{}, until, last ? raw(last->epoch) : 0});
+  reports::Filed filed{{}, until, last ? raw(last->epoch) : 0};
+  if (!service.hourly_writer) return in_parts(std::move(filed));
+  TRIBUTARY_ASSIGN(const auto predecessors,
+                   archive::find_predecessors(service.hourly_writer->target(),
+                                              archive::HourlyTopic::of(address), std::nullopt));
+  for (const archive::HourlyTopic& topic : predecessors)
+    filed.items.push_back(archive::decisions_folder(topic.partition(address.partition)));
+  return in_parts(std::move(filed));
 }
 
 // A file that cannot be decoded is no fault of the request.

@@ -1,8 +1,6 @@
 // Compares the logs of a cluster with its hourly files. A row counts for a record if it has its partition,
 // offset and timestamp: earlier topics of the same name can have other rows at the same offsets. So can
 // a log that was cut. Its rows are no doubles, but they count for records that came again and got no new row.
-#include <ranges>
-
 #include "hourly_listing.h"
 #include "ledger.h"
 #include "log_reader.h"
@@ -19,8 +17,18 @@ constexpr size_t kMostStrangers = 100;  // files with other names that the quick
 
 struct Filed {
   Offset until = 0;
-  LeaderEpoch epoch{};  // records of later leaders have replaced those in the files
+  LeaderEpoch epoch{};                     // records of later leaders have replaced those in the files
+  std::vector<std::string> earlier_notes;  // the folders of the topics that this one was restored from
 };
+
+bool overlaps_any(const archive::FilesNote& note, std::span<const Range> ranges) {
+  return std::ranges::any_of(ranges,
+                             [&](Range range) { return !range.within({note.from, note.until}).empty(); });
+}
+
+bool is_of_group(const HourlyFile& file, const archive::FilesNote& note) {
+  return file.tag == note.tag && overlaps_any(note, {&file.offsets, 1});
+}
 
 struct HourlyPlace {
   Side side;
@@ -39,7 +47,11 @@ class FilesOfPartition {
  public:
   FilesOfPartition(HourlyPlace& place, Subject subject, const Log& log, Filed filed,
                    std::vector<HourlyFile> files)
-      : place_(place), subject_(std::move(subject)), log_(log), filed_(filed), files_(std::move(files)) {
+      : place_(place),
+        subject_(std::move(subject)),
+        log_(log),
+        filed_(std::move(filed)),
+        files_(std::move(files)) {
     find_cuts(files_, subject_.topic_id);
     std::ranges::sort(files_, {},
                       [](const HourlyFile& file) { return std::pair(file.hour, file.offsets.from); });
@@ -48,19 +60,22 @@ class FilesOfPartition {
   void check();
 
  private:
-  archive::PartitionAddress address() const {
-    return {subject_.cluster_id, subject_.topic, subject_.topic_id, subject_.partition};
-  }
   Range judged() const { return log_.span.within({0, filed_.until}); }
   std::span<const HourlyFile> files_of(const Log::Hour& hour) const;
   Result<bool> compare(Range range, bool counts);
   Status examine(Range range, bool is_overlap);
   Status check_names();
+  Result<std::vector<archive::FilesNote>> list_notes(Range range);
+  std::vector<Range> found_since(size_t first_finding) const;
+  bool has_file(const archive::FilesNote& note, archive::Hour hour) const;
+  int64_t count_files(const archive::FilesNote& note) const;
   bool has_all_files(const archive::FilesNote& note) const;
   Status check_group(Range range);
   Status check_notes(size_t first_finding);
   bool has_rows_in_scope(const archive::FilesNote& note) const;
   Status check_late_groups();
+  int64_t count_missing_files(const archive::FilesNote& note) const;
+  Status count_removed_files(size_t first_finding);
   void check_rest();
 
   HourlyPlace& place_;
@@ -161,17 +176,50 @@ Status FilesOfPartition::check_names() {
   return {};
 }
 
+// Restored records keep the files of the topic that has exported them, so their notes are that topic's.
+Result<std::vector<archive::FilesNote>> FilesOfPartition::list_notes(Range range) {
+  const std::string own_folder =
+      archive::decisions_folder({subject_.cluster_id, subject_.topic, subject_.topic_id, subject_.partition});
+  TRIBUTARY_ASSIGN(auto notes, list_file_notes(place_.side, own_folder, range.from));
+  // The files of a group that was written during the audit are not in the listing.
+  std::erase_if(notes, [this](const archive::FilesNote& note) { return note.from >= filed_.until; });
+  std::vector<Range> own;
+  own.reserve(notes.size());
+  for (const archive::FilesNote& note : notes) own.push_back({note.from, note.until});
+  const std::vector<Range> rest = without(range, std::move(own));
+  for (const std::string& folder : filed_.earlier_notes) {
+    if (rest.empty()) break;
+    TRIBUTARY_ASSIGN(const auto earlier, list_file_notes(place_.side, folder, rest.front().from));
+    std::ranges::copy_if(earlier, std::back_inserter(notes),
+                         [&](const auto& note) { return overlaps_any(note, rest); });
+  }
+  std::ranges::sort(notes, {}, &archive::FilesNote::from);
+  return notes;
+}
+
+std::vector<Range> FilesOfPartition::found_since(size_t first_finding) const {
+  std::vector<Range> ranges;
+  for (const Finding& finding : std::span(place_.audit.findings).subspan(first_finding))
+    ranges.push_back(finding.offsets);
+  return ranges;
+}
+
+bool FilesOfPartition::has_file(const archive::FilesNote& note, archive::Hour hour) const {
+  return std::ranges::any_of(std::ranges::equal_range(files_, hour, {}, &HourlyFile::hour),
+                             [&](const HourlyFile& file) { return is_of_group(file, note); });
+}
+
+int64_t FilesOfPartition::count_files(const archive::FilesNote& note) const {
+  return std::ranges::count_if(files_, [&](const HourlyFile& file) { return is_of_group(file, note); });
+}
+
 // With --from, the folders of much earlier hours are not listed, and their rows are not asked for.
 bool FilesOfPartition::has_all_files(const archive::FilesNote& note) const {
-  const auto is_of_group = [&](const HourlyFile& file) {
-    return file.tag == note.tag && !file.offsets.within({note.from, note.until}).empty();
-  };
   const auto first = archive::hour_of(place_.scope.from.value_or(0), place_.zone);
   if (!place_.scope.from || (!note.hours.empty() && *note.hours.begin() >= first))
-    return std::cmp_greater_equal(std::ranges::count_if(files_, is_of_group), note.count);
-  return std::all_of(note.hours.lower_bound(first), note.hours.end(), [&](archive::Hour hour) {
-    return std::ranges::any_of(std::ranges::equal_range(files_, hour, {}, &HourlyFile::hour), is_of_group);
-  });
+    return std::cmp_greater_equal(count_files(note), note.count);
+  return std::all_of(note.hours.lower_bound(first), note.hours.end(),
+                     [&](archive::Hour hour) { return has_file(note, hour); });
 }
 
 Status FilesOfPartition::check_group(Range range) {
@@ -190,14 +238,14 @@ Status FilesOfPartition::check_group(Range range) {
 // Late records have files in the folders of earlier hours, which only the note of their group names.
 Status FilesOfPartition::check_notes(size_t first_finding) {
   if (judged().empty()) return {};
-  TRIBUTARY_ASSIGN(const auto notes, list_file_notes(place_.side, address(), judged().from));
-  std::vector<Range> named;
-  for (const Finding& finding : std::span(place_.audit.findings).subspan(first_finding))
-    named.push_back(finding.offsets);
-  for (const archive::FilesNote& note : notes | std::views::reverse) {
+  TRIBUTARY_ASSIGN(const auto notes, list_notes(judged()));
+  const std::vector<Range> named = found_since(first_finding);
+  Range rest = judged();  // the groups of several topics or logs can overlap
+  for (const archive::FilesNote& note : notes) {
     if (has_all_files(note)) continue;
-    for (const Range& range : without(judged().within({note.from, note.until}), named))
+    for (const Range& range : without(rest.within({note.from, note.until}), named))
       TRIBUTARY_TRY(check_group(range));
+    rest = rest.within({note.until, INT64_MAX});
   }
   return {};
 }
@@ -212,7 +260,7 @@ bool FilesOfPartition::has_rows_in_scope(const archive::FilesNote& note) const {
 Status FilesOfPartition::check_late_groups() {
   const Range later{log_.span.until, std::min(filed_.until, log_.stable)};
   if (!place_.scope.until || later.empty()) return {};
-  TRIBUTARY_ASSIGN(const auto notes, list_file_notes(place_.side, address(), later.from));
+  TRIBUTARY_ASSIGN(const auto notes, list_notes(later));
   std::vector<Range> groups;
   for (const archive::FilesNote& note : notes) {
     if (has_rows_in_scope(note) && (place_.scope.is_deep || !has_all_files(note)))
@@ -220,6 +268,28 @@ Status FilesOfPartition::check_late_groups() {
   }
   for (const Range& range : without(later, without(later, std::move(groups))))
     TRIBUTARY_TRY(check_group(range));
+  return {};
+}
+
+int64_t FilesOfPartition::count_missing_files(const archive::FilesNote& note) const {
+  const Scope& scope = place_.scope;
+  if (!scope.from && !scope.until)
+    return std::max<int64_t>(static_cast<int64_t>(note.count) - count_files(note), 0);
+  const auto first = archive::hour_of(scope.from.value_or(0), place_.zone);
+  return std::count_if(note.hours.lower_bound(first), note.hours.end(), [&](archive::Hour hour) {
+    return (!scope.until || hour <= archive::hour_of(*scope.until - 1, place_.zone)) && !has_file(note, hour);
+  });
+}
+
+// A comparison with the log cannot show the loss of files whose records have expired or were not restored.
+Status FilesOfPartition::count_removed_files(size_t first_finding) {
+  TRIBUTARY_ASSIGN(const auto notes, list_notes({0, INT64_MAX}));
+  std::vector<Range> reported = found_since(first_finding);
+  reported.push_back({filed_.until, log_.stable});  // as not exported yet
+  for (const archive::FilesNote& note : notes) {
+    const int64_t missing = count_missing_files(note);
+    if (missing > 0 && !overlaps_any(note, reported)) place_.audit.removed_files[subject_.topic] += missing;
+  }
   return {};
 }
 
@@ -257,6 +327,10 @@ void FilesOfPartition::check() {
   if (!checked) place_.report(Kind::kUnchecked, subject_, rest, checked.error().message);
   if (const Status late = check_late_groups(); !late)
     place_.report(Kind::kUnchecked, subject_, {log_.span.until, log_.stable}, late.error().message);
+  if (const Status counted =
+          place_.scope.counts_removed_files ? count_removed_files(first_finding) : Status{};
+      !counted)
+    place_.report(Kind::kUnchecked, subject_, {}, counted.error().message);
   check_rest();
   std::ranges::move(tallies_, std::back_inserter(place_.audit.files));
 }
@@ -303,7 +377,7 @@ Status check_topic(HourlyPlace& place, Subject subject, const Logs& logs) {
     const reports::Address address{subject.cluster_id, topic->name, topic->id, partition.index};
     const auto ask = [&] { return ops::ask_archive(place.side.session(), reports::kFiled, address); };
     TRIBUTARY_ASSIGN(const auto told, place.side.ask_store(ask));
-    filed[partition.index] = {told.until, LeaderEpoch{told.epoch}};
+    filed[partition.index] = {told.until, LeaderEpoch{told.epoch}, told.items};
   }
   TRIBUTARY_ASSIGN(auto files, sort_files(place, subject));
   for (const auto& [index, how_far] : filed) {

@@ -95,12 +95,11 @@ Result<std::vector<HourlyFile>> list_hourly_files(Side& side, const std::string&
 }
 
 // The listing begins with the last group.
-Result<std::vector<archive::FilesNote>> list_file_notes(Side& side, const archive::PartitionAddress& address,
-                                                        Offset from) {
+Result<std::vector<archive::FilesNote>> list_file_notes(Side& side, const std::string& folder, Offset from) {
   std::vector<archive::FilesNote> notes;
   std::string after;
   do {
-    TRIBUTARY_ASSIGN(const auto page, list_page(side, archive::decisions_folder(address), after));
+    TRIBUTARY_ASSIGN(const auto page, list_page(side, folder, after));
     const size_t before = notes.size();
     for (const auto& [key, size] : page.items) {
       auto note = archive::FilesNote::parse(key);

@@ -27,8 +27,7 @@ Result<std::vector<HourlyFile>> list_hourly_files(Side& side, const std::string&
                                                   std::optional<archive::Hour> first);
 
 // Returns the notes of the groups that have offsets from `from` on.
-Result<std::vector<archive::FilesNote>> list_file_notes(Side& side, const archive::PartitionAddress& address,
-                                                        Offset from);
+Result<std::vector<archive::FilesNote>> list_file_notes(Side& side, const std::string& folder, Offset from);
 
 struct FileContent {
   std::string damage;              // why it cannot be read

@@ -135,6 +135,17 @@ void note_waiting_records(ops::Report& report, const std::vector<Tally>& hours) 
   }
 }
 
+// Their records may have been deleted on purpose, so the command must not bring them back.
+void note_removed_files(ops::Report& report, const std::map<std::string, int64_t>& removed) {
+  for (const auto& [topic, files] : removed)
+    report.warn_last(fmt::format(
+        "{} is missing {} hourly file{}. Files are not written again if the topic no longer has their "
+        "records, "
+        "or if other files have their rows. To export archived records again, restore them with --into to "
+        "another topic that has hourly files",
+        topic, files, files == 1 ? "" : "s"));
+}
+
 }  // namespace
 
 ops::Json to_json(const RewrittenFiles& rewritten) {
@@ -151,14 +162,19 @@ Result<RewrittenFiles> rewrite_hourly_files(ops::Session& session, const Rewrite
   TRIBUTARY_ASSIGN(const auto hourly, ops::ask_archive(session, reports::kHourlyTopics));
   for (const std::string& topic : options.topics) {
     if (std::ranges::count(hourly.items, topic) == 0)
-      return fail(Errc::kNotFound, fmt::format("{} is not a topic with hourly files", topic));
+      return fail(
+          Errc::kNotFound,
+          fmt::format("{} is not a topic with hourly files. If it was deleted, restore it first", topic));
   }
   if (hourly.items.empty()) return fail(Errc::kNotFound, "no topic of this cluster has hourly files");
   const Place place{"this cluster", metadata.cluster_id, session.cluster().options(), {}};
   const Scope scope{span.from, span.until, options.deep, {options.topics.begin(), options.topics.end()}};
   Rewriter rewriter(place, options.dry_run);
   std::vector<Finding> left;
-  Audit first = audit_hourly_files(place, scope);
+  Scope first_scope = scope;
+  first_scope.counts_removed_files = true;
+  Audit first = audit_hourly_files(place, first_scope);
+  note_removed_files(session.report, first.removed_files);
   note_waiting_records(session.report, first.files);
   for (Finding& finding : first.findings) {
     const bool may_be_lost = finding.kind != Kind::kDoubled && !finding.offsets.empty();
@@ -172,9 +188,8 @@ Result<RewrittenFiles> rewrite_hourly_files(ops::Session& session, const Rewrite
   for (const std::string& topic : rewriter.untyped_topics)
     session.report.warn(fmt::format(
         "the new files of {} have values without typed fields, which are stored as bytes. If their schema "
-        "was "
-        "deleted or changed, the lost files had these fields: restore it, delete the new files, and run this "
-        "command again",
+        "was deleted or changed, the lost files had these fields: restore it, delete the new files, and run "
+        "this command again",
         topic));
   if (!options.dry_run && !session.report.failed()) left = audit_hourly_files(place, scope).findings;
   for (const Finding& finding : left)

@@ -133,6 +133,7 @@ TEST(Golden, ArchiveAnswers) {
               R"({"folder":"f/","is_in_bucket":true,"items":["t"],"zone":"UTC"})");
   expect_text(HourlyTopics{}, R"({"items":[]})");
   expect_text(Filed{{}, 5, 1}, R"({"epoch":1,"items":[],"until":5})");
+  expect_text(Filed{{{"f/"}}, 5, 1}, R"({"epoch":1,"items":["f/"],"until":5})");
   expect_text(FileRows{{{{0, 7, 1, -2}}}, "", {{3, {0, 1}}}},
               R"({"items":[[0,7,1,-2]],"spans":[[3,[0,1]]]})");
   expect_text(FileRows{{}, "d", {}}, R"({"damage":"d","items":[]})");

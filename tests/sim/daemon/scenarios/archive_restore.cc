@@ -125,11 +125,67 @@ void hourly_files_are_lost_after_a_restore(Site& site) {
   EXPECT(hourly_rows() == Ids{1} && site.attempt("archive rewrite-hourly").errors.empty());
 }
 
+// One group of files, in which the record of hour 3 follows that of hour 5.
+void export_a_late_record(Site& site) {
+  use_hourly_files(site, "orders,again");
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  site.feed(fmt::format("{} <value-5>\n{} <value-3>\n", hour(5), hour(3)))
+      .tool(R"(produce orders -f '%d %v\n')");
+  EVENTUALLY(hourly_rows() == (Ids{3, 5}));
+}
+
+void late_file_is_lost_after_a_restore(Site& site) {
+  export_a_late_record(site);
+  for (int restores = 0; restores < 2; ++restores) {
+    site.tool("topic delete orders");
+    site.tool("restore orders --wait");
+    EVENTUALLY(site.attempt("archive rewrite-hourly").errors.empty());
+    const std::string range = fmt::format("--from {} --to {}", hour(3), hour(4));
+    for (const std::string& options : {range, range + " --deep", std::string()}) {
+      lose({keys_with({".avro"}).front()});
+      site.tool("archive rewrite-hourly {}", options);
+      EXPECT(hourly_rows() == (Ids{3, 5}));
+    }
+  }
+}
+
+const char* const kNotRewritten = "are not written again";
+
+void file_of_records_that_were_not_restored_is_lost(Site& site) {
+  export_a_late_record(site);
+  site.feed(fmt::format("{} <value-7>\n", hour(7))).tool(R"(produce orders -f '%d %v\n')");
+  wait_for_upload("orders", 3);
+  site.tool("topic delete orders");
+  EVENTUALLY(hourly_rows() == (Ids{3, 5, 7}));
+  site.tool("restore orders --to {} --wait", hour(6));
+  EVENTUALLY(site.attempt("archive rewrite-hourly").errors.empty());
+  lose({keys_with({".avro"}).back()});
+  says(site.attempt("archive rewrite-hourly"), 0, {"orders", "1 hourly file.", kNotRewritten});
+  EXPECT(site.attempt("archive rewrite-hourly --to {}", hour(6)).errors.empty());
+  EXPECT(hourly_rows() == (Ids{3, 5}));
+}
+
+void files_of_expired_records_are_lost(Site& site) {
+  export_a_late_record(site);
+  site.tool("topic alter-config orders --set retention.ms=1");
+  leave_disks(site, "orders", 2);
+  EXPECT(site.attempt("archive rewrite-hourly").errors.empty());
+  lose(keys_with({".avro"}));
+  says(site.attempt("archive rewrite-hourly"), 0, {"orders", "2 hourly files", kNotRewritten});
+  says(site.attempt("archive rewrite-hourly --from {}", hour(5)), 0, {"1 hourly file.", kNotRewritten});
+  site.tool("restore orders --into again --wait");
+  EVENTUALLY(hourly_rows("again") == (Ids{3, 5}));
+}
+
 const Subject kSubject("archive-restore",
                        {SCENARIO(nothing_to_restore), SCENARIO(deleted_topics), SCENARIO(groups_with_a_gap),
                         SCENARIO(batch_begins_with_a_later_record), SCENARIO(repeated_after_new_records),
                         SCENARIO(repeated_after_new_partitions),
-                        SCENARIO(hourly_files_are_lost_after_a_restore)});
+                        SCENARIO(hourly_files_are_lost_after_a_restore),
+                        SCENARIO(late_file_is_lost_after_a_restore),
+                        SCENARIO(file_of_records_that_were_not_restored_is_lost),
+                        SCENARIO(files_of_expired_records_are_lost)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_restore
