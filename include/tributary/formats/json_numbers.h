@@ -9,6 +9,15 @@ namespace tributary::formats {
 
 inline constexpr size_t kDigitsOfDouble = 15;  // a double keeps every decimal with at most so many
 
+// Returns whether the parser has refused a number. Later versions of simdjson have two codes for that.
+template <typename ErrorCode>
+bool is_number_error(ErrorCode error) {
+  if constexpr (requires { ErrorCode::BIGINT_ERROR; }) {
+    if (error == ErrorCode::BIGINT_ERROR) return true;
+  }
+  return error == ErrorCode::NUMBER_ERROR;
+}
+
 // Returns false if the parser keeps all numbers of `json` exactly.
 bool may_have_long_numbers(std::string_view json);
 // Returns `json` with each number that is not an integer of 64 bits replaced by its index in `numbers`,

@@ -297,7 +297,7 @@ bool JsonEncoder::encode(ByteView text, const ValueSchema& schema, ValueSchema::
   const size_t before = out.size();
   JsonWalk walk(schema, rules, text.size(), nullptr, out);
   bool fits = error == simdjson::SUCCESS && walk.put(use, root);
-  if (error == simdjson::NUMBER_ERROR || (walk.needs_all_digits() && may_have_long_numbers(as_text(text)))) {
+  if (is_number_error(error) || (walk.needs_all_digits() && may_have_long_numbers(as_text(text)))) {
     out.resize(before);
     std::vector<std::string_view> numbers;
     fits = parser_.parse(set_numbers_aside(as_text(text), numbers)).get(root) == simdjson::SUCCESS &&

@@ -111,7 +111,7 @@ FilterReader::Value FilterReader::parse(ByteView json, ByteView surroundings) {
   }
   source_ = as_text(json);
   const simdjson::error_code error = parser_.parse(text, json.size(), false).get(root_);
-  if (error == simdjson::NUMBER_ERROR) return parse_exactly();
+  if (formats::is_number_error(error)) return parse_exactly();
   return error == simdjson::SUCCESS ? Value::kJson : give_up();
 }
 

@@ -238,6 +238,7 @@ TEST_F(FilterTest, NumbersOfAnyLength_CompareExactly) {
         R"(json("/cents") != 99999999999999.98)", R"(json("/n") > 1e399)", R"(json("/near") > 1)",
         R"(json("/printed") == 4.9)", R"(json("/text") == "1e400 \"2")"})
     EXPECT_TRUE(keeps(filter, given)) << filter;
+  EXPECT_TRUE(keeps(R"(json("/a") > 1e29)", {.value = R"({"a":123456789012345678901234567890})"}));
   // The parser takes this record at once, and rounds it.
   EXPECT_TRUE(keeps(R"(json("/a") > 99999999999999.98 and json("/b") > 1)",
                     {.value = R"({"a":99999999999999.99,"b":1.000000000000000001})"}));

@@ -220,6 +220,7 @@ TEST(JsonSchema, DecodesIntegersBeyond64Bits) {
   std::string out;
   EXPECT_TRUE(parsed("{}")->to_json(as_bytes(json("{'a': 25000000000000000000}")), out));
   EXPECT_EQ(out, json("{'a':25000000000000000000}"));
+  EXPECT_TRUE(parsed("{}")->to_json(as_bytes(json("{'a': 123456789012345678901234567890}")), out));
   EXPECT_FALSE(parsed("{}")->to_json(as_bytes(json("{'a': 025000000000000000000}")), out));
 }
 

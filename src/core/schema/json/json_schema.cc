@@ -66,7 +66,7 @@ class JsonSchema final : public Document {
     simdjson::dom::parser parser;
     simdjson::error_code error = parser.allocate(data.size(), kDeepestValue);
     if (!error) error = data.empty() ? simdjson::EMPTY : parser.parse(data.data(), data.size()).error();
-    if (error == simdjson::NUMBER_ERROR) {
+    if (formats::is_number_error(error)) {
       std::vector<std::string_view> numbers;
       error = parser.parse(formats::set_numbers_aside(as_text(data), numbers)).error();
     }
