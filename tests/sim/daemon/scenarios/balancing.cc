@@ -125,6 +125,7 @@ void mistakes_get_a_warning(Site& site) {
 
 void survivor_takes_over(Site& site) {
   const int filled = form(site);
+  const int in_another_rack = count_on(site, 2);
   slow_down(site);
   site.kill({4});
   THROUGHOUT(kDelay / 2, moves(site) == 0);
@@ -137,7 +138,7 @@ void survivor_takes_over(Site& site) {
   speed_up(site);
   site.wait_until_healthy();
   EVENTUALLY(site.broker(4).state.empty());
-  EXPECT(count_on(site, 1) == kPartitions && count_on(site, 2) == kPartitions / 2);
+  EXPECT(count_on(site, 1) == kPartitions && count_on(site, 2) == in_another_rack);
   site.expect_records("orders", kRecords, filled);
   site.start({4});
   site.wait_for_brokers(6);

@@ -33,7 +33,8 @@ void only_a_controller_knows_what_is_missing(Site& site) {
   site.form();
   site.tool("topic delete missing --if-exists");
   says(site.attempt("topic delete 'no name' --if-exists"), 1, {"no name"});
-  site.kill({2, 3});
+  const int controller = site.controller();
+  site.kill({controller, controller % 3 + 1});
   says(site.attempt("topic delete missing --if-exists --timeout 5s"), 1,
        {"no controller could confirm whether missing"});
 }

@@ -168,6 +168,9 @@ void promoted_copy_is_deleted_and_created_again(Site& site) {
   EVENTUALLY(platform.run("apply").code == 0);
   expect_fault(platform, "delete this mirror");
   region.tool("topic delete central.eu.orders");
+  region.tool("config unset --broker-defaults tributary.mirror.central.eu.orders");
+  // The link reports a possible loss if it has not read to the end of the deleted topic.
+  if (has(platform.run("status").errors, "link waive central")) region.tool("link waive central");
   expect_no_difference(platform);
 }
 

@@ -406,6 +406,7 @@ void failover_compares_versions_without_its_source(Site& site) {
   const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
   begin_with_copied_schema(site);
   promote(centre, "eu");
+  EVENTUALLY(has(call_registry(site, 4, "GET", "/subjects").dump(), R"("eu.orders-value")"));  // adopted
   register_schema(site, 1, "orders-value", 2);
   region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(region.attempt("link failback central"));
