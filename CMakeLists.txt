@@ -36,7 +36,7 @@ tributary_room(base LINKS tl_expected isal fmt::fmt re2)
 tributary_room(crypto COLD LINKS tributary_base crypto)
 tributary_room(wire ALONE refusal LINKS tributary_base lz4 zstd snappy z)
 tributary_room(security LINKS tributary_wire)
-tributary_room(config COLD ALONE daemon_arguments marathon settings_.* units LINKS tributary_security yaml-cpp nlohmann_json::nlohmann_json)
+tributary_room(config COLD ALONE daemon_arguments marathon settings_.* units LINKS tributary_security cctz yaml-cpp nlohmann_json::nlohmann_json)
 
 tributary_room(core/reports COLD LINKS tributary_security nlohmann_json::nlohmann_json)
 tributary_room(core/storage FOLDERS fs segment cleaner log ALONE posix_file_system LINKS tributary_wire)

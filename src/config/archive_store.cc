@@ -1,5 +1,6 @@
 #include "tributary/config/archive_store.h"
 
+#include <cctz/time_zone.h>
 #include <fmt/format.h>
 #include <re2/re2.h>
 
@@ -65,6 +66,16 @@ class StoreChecks {
   std::vector<Complaint>& found_;
 };
 
+void check_time_zone(const Values& values, std::vector<Complaint>& found) {
+  constexpr std::string_view kSetting = "tributary.archive.hourly.time.zone";
+  const std::string name = values.get_string(kSetting);
+  if (cctz::time_zone zone; cctz::load_time_zone(name, &zone)) return;
+  found.push_back(
+      {kSetting,
+       fmt::format("{}: there is no time zone '{}'; check the name, and that the package tzdata is installed",
+                   kSetting, name)});
+}
+
 }  // namespace
 
 std::string_view archive_store_kind(const Values& values) {
@@ -87,6 +98,7 @@ std::vector<Complaint> check_archive_store(const Values& values) {
                "{} and {} are both set, but the archive can use only one object store; remove one of them",
                first, setting)});
   }
+  if (!first.empty()) check_time_zone(values, found);
   return found;
 }
 

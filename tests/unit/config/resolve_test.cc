@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tributary/config/archive_store.h"
+
 namespace tributary::config {
 namespace {
 
@@ -14,6 +16,16 @@ Values of(std::initializer_list<std::pair<const char*, const char*>> settings) {
 std::string error_of(const Values& values) {
   const auto listeners = resolve_listeners(values);
   return listeners ? "" : listeners.error().message;
+}
+
+TEST(Archive, UnknownTimeZone_IsAnErrorIfThereIsAnArchive) {
+  const char* setting = "tributary.archive.hourly.time.zone";
+  const std::pair bucket{"tributary.archive.s3.bucket", "backup"};
+  const auto found = check_archive_store(of({bucket, {setting, "Europe/Berln"}}));
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_NE(found.front().text.find("no time zone 'Europe/Berln'"), std::string::npos);
+  EXPECT_TRUE(check_archive_store(of({bucket, {setting, "Europe/Berlin"}})).empty());
+  EXPECT_TRUE(check_archive_store(of({{setting, "Europe/Berln"}})).empty());
 }
 
 TEST(Listeners, Default_IsEveryInterface) {
