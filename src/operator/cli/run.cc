@@ -98,6 +98,14 @@ int print_help(const CLI::App& program, const CLI::ParseError& request, Output& 
   return out.exit_code();
 }
 
+// The command has not run, so the exit status must not be 0.
+int refuse_version(const std::string& command) {
+  print_error(
+      fmt::format("tributary: '{0}' has no option --version{1}\nsee 'tributary {0} --help'\n", command,
+                  command.starts_with("schema ") ? "; use --schema-version to select a version" : ""));
+  return kExitUsage;
+}
+
 // Completion must neither block nor print errors. If no broker returns the names quickly, none are offered.
 int run_completion(const CLI::App& program, Session& session, const std::vector<std::string>& words) {
   const Completion completion = complete(program, words);
@@ -121,6 +129,9 @@ int run(int argc, char** argv) {
   const std::vector<std::string> words = respell(*program, {argv + 1, argv + argc});
   try {
     parse_command_line(*program, words);
+  } catch (const CLI::CallForVersion& request) {
+    const std::string command = chosen_command(*program);
+    return command.empty() ? print_help(*program, request, session.out) : refuse_version(command);
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return print_help(*program, error, session.out);
     print_error(fmt::format("tributary: {}\n", explain(*program, error, words)));
