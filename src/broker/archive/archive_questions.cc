@@ -243,7 +243,9 @@ Status check_object(ArchiveService& service, const reports::ObjectToRead& asked)
   object->has_txn_index = asked.has_txn_index == 1;
   Status checked = archive::check_records(store, address, *object);
   if (checked || checked.error().code != Errc::kCorruption) return checked;
-  checked.error().message += "; restore an intact copy, or delete the object";
+  checked.error().message +=
+      "; restore an intact copy. If only a .txnindex is lost, you can also restore the topic with --into. If "
+      "you delete the object, you lose those of its records that the leader no longer has";
   if (address.cluster_id == service.node.cluster_id)
     service.damaged_objects->add(address, *object, checked.error().message);
   return checked;

@@ -279,7 +279,9 @@ Status HourlyPartition::remake_own(Offset offset, const std::set<std::string>& w
     for (Offset next = decision.from; next < decision.until; next = timeline.find(next)->until) {
       if (timeline.find(next) == nullptr || timeline.find(next)->from > next)
         return fail(Errc::kNotFound,
-                    fmt::format("the archive no longer has offset {} under {}", next, address_.prefix()));
+                    fmt::format("the archive no longer has offset {} under {}. Put the objects back, or "
+                                "restore the topic with --into to another topic that has hourly files",
+                                next, address_.prefix()));
     }
     RegisteredColumns registered;
     TRIBUTARY_TRY(make_files(timeline, decision, registered, [&](const HourlyFiles& made) -> Status {

@@ -140,9 +140,8 @@ void note_removed_files(ops::Report& report, const std::map<std::string, int64_t
   for (const auto& [topic, files] : removed)
     report.warn_last(fmt::format(
         "{} is missing {} hourly file{}. Files are not written again if the topic no longer has their "
-        "records, "
-        "or if other files have their rows. To export archived records again, restore them with --into to "
-        "another topic that has hourly files",
+        "records, or if other files have their rows. To export archived records again, restore them with "
+        "--into to another topic that has hourly files. Use --topic-id for an earlier topic of this name",
         topic, files, files == 1 ? "" : "s"));
 }
 
