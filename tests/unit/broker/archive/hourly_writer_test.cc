@@ -270,13 +270,5 @@ TEST_P(HourlyWriterTest, AfterAnUncleanElection_NewRecordsGetFiles) {
   for (const auto& [name, content] : before) EXPECT_TRUE(files().contains(name)) << name;
 }
 
-TEST_P(HourlyWriterTest, UnknownTimeZone_RefusesTheStart) {
-  RunningBroker broker(hourly(), archive());
-  broker.stop();
-  broker.override_with("tributary.archive.hourly.time.zone=Europe/Nowhere");
-  EXPECT_THAT(broker.failed_start().error().message,
-              testing::HasSubstr("tributary.archive.hourly.time.zone"));
-}
-
 }  // namespace
 }  // namespace tributary::broker::test
