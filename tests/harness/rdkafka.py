@@ -80,6 +80,15 @@ class Producer:
         self._is_open = False
         self._do("abort_transaction", PATIENCE_MS)
 
+    def expect_fenced(self) -> None:
+        """Tries to commit the open transaction."""
+        try:
+            self.commit()
+        except KafkaError as error:
+            assert "fenced" in str(error), error
+        else:
+            raise AssertionError("the producer can still commit")
+
 
 def expect_values(cluster: Cluster, topic: str, numbers: Iterable[int], via: int = 1, committed: bool = True) -> None:
     """Waits until a consumer with that isolation level reads exactly these."""
