@@ -8,6 +8,7 @@ import pathlib
 import subprocess
 import threading
 import time
+from typing import Self
 
 from harness import BIN, ROOT
 from harness.clusters import OURS, Cluster
@@ -25,7 +26,10 @@ RECORDS_PER_SECOND = 100
 
 
 class Wan:
-    """`source_program` starts the source, with the verbs of tests/interop/cluster. All processes end with the namespaces."""
+    """`source_program` starts the source, with the verbs of tests/interop/cluster.
+
+    The end of a `with` block stops the brokers, so that `work` can be removed. All other processes end with the namespaces.
+    """
 
     def __init__(self, work: pathlib.Path, source_program: pathlib.Path | str = OURS) -> None:
         self._network = Network([TARGET, ROUTER])
@@ -35,6 +39,13 @@ class Wan:
         proxy = [f"{ROOT}/tests/system/fault/wan", "--listen", address(ROUTER), f"{PORT}:{address(HUB)}:{WAN_PORT}"]
         self._proxy = subprocess.Popen([*self._network.command(ROUTER), *proxy], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         assert self._proxy.stdout and self._proxy.stdout.readline(), "the proxy has not started"
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.target.verb("stop")
+        self.source.verb("stop")
 
     def shape(self, round_trip_ms: float, mbit: float = 0) -> None:
         """A bandwidth of 0 is unlimited."""
