@@ -4,6 +4,7 @@
 file(GLOB os_sources CONFIGURE_DEPENDS os/*.cc)
 add_library(daemon_os OBJECT ${os_sources})
 target_link_libraries(daemon_os PUBLIC tributary_base crypto)
+target_compile_options(daemon_os PRIVATE -Wp,-U_FORTIFY_SOURCE) # otherwise the headers define some of those functions themselves
 
 file(GLOB daemon_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/main/*.cc)
 list(FILTER daemon_sources EXCLUDE REGEX "/logging.cc$")
