@@ -35,27 +35,40 @@ class LogDirsOperation : public std::enable_shared_from_this<LogDirsOperation> {
     }
   }
 
+  // Lists the moves before the logs, so that a move that ends in between does not look canceled.
   void start() {
     left_.add(request_->node().shards.size());
-    for (size_t i = 0; i < request_->node().shards.size(); ++i) {
-      request_->shard().submit(i, [self = shared_from_this()](Shard& shard) {
-        auto found = self->collect(shard);
-        self->request_->shard().post(
-            [self, found = std::move(found)]() mutable { self->add(std::move(found)); });
-      });
-    }
+    net::post(request_->node().control, [self = shared_from_this()] {
+      self->moves_ = self->request_->services().partitions.replica_moves->list();
+      for (const auto& shard : self->request_->node().shards) self->ask(*shard);
+    });
   }
 
  private:
+  // Control thread. The shard answers after it has received the logs of the moves that have ended.
+  void ask(Shard& shard) {
+    shard.post([self = shared_from_this(), &shard] {
+      self->request_->shard().post(
+          [self, found = self->collect(shard)]() mutable { self->add(std::move(found)); });
+    });
+  }
+
+  bool is_wanted(const storage::TopicPartition& name) const {
+    return all_ || wanted_.contains(std::pair<std::string_view, int32_t>(name.topic, name.partition));
+  }
+
   std::vector<Found> collect(Shard& shard) const {
     std::vector<Found> found;
     shard.for_each_partition([&](replica::Partition& partition) {
       const storage::Log& log = partition.log();
-      if (all_ ||
-          wanted_.contains(std::pair<std::string_view, int32_t>(log.name().topic, log.name().partition)))
+      if (is_wanted(log.name()))
         found.push_back(
             {log.name(), log.directory(), static_cast<int64_t>(log.size_bytes()), log.end_offset()});
     });
+    for (const auto& log : request_->services().partitions.manager->absent_logs().of(shard.index())) {
+      if (is_wanted(log.name) && shard.find_partition(log.topic_id, log.name.partition) == nullptr)
+        found.push_back({log.name, log.directory, static_cast<int64_t>(log.size_bytes), log.end_offset});
+    }
     return found;
   }
 
@@ -63,10 +76,7 @@ class LogDirsOperation : public std::enable_shared_from_this<LogDirsOperation> {
     std::move(found.begin(), found.end(), std::back_inserter(found_));
     if (!left_.finish_one()) return;
     std::sort(found_.begin(), found_.end(), [](const Found& a, const Found& b) { return a.name < b.name; });
-    net::post(request_->node().control, [self = shared_from_this()] {
-      self->moves_ = self->request_->services().partitions.replica_moves->list();
-      self->measure_on_pool();
-    });
+    measure_on_pool();
   }
 
   // Asking a file system for its space may block.
@@ -103,7 +113,10 @@ class LogDirsOperation : public std::enable_shared_from_this<LogDirsOperation> {
         result.error_code = ErrorCode::kKafkaStorageError;
       }
       for (const Found& one : found_) {
-        if (one.directory == directory->partition_path(one.name)) add_replica(result, one.name, one.size);
+        if (one.directory == directory->partition_path(one.name)) {
+          add_replica(result, one.name, one.size);
+          continue;
+        }
         // A replica that is being moved to this directory.
         const auto move = std::ranges::find_if(moves_, [&](const ReplicaMoves::Shown& shown) {
           return shown.name == one.name && shown.directory == directory->path();

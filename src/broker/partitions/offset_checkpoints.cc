@@ -64,8 +64,9 @@ struct OffsetCheckpoints::Round {
   }
 };
 
-OffsetCheckpoints::OffsetCheckpoints(PartitionService& service, const Directories& directories)
-    : service_(service), directories_(directories), absent_(service.node.shards.size()) {}
+OffsetCheckpoints::OffsetCheckpoints(PartitionService& service, const Directories& directories,
+                                     const AbsentLogs& absent)
+    : service_(service), directories_(directories), absent_(absent) {}
 OffsetCheckpoints::~OffsetCheckpoints() = default;
 
 void OffsetCheckpoints::write(Written then, std::optional<TopicPartition> log) {
@@ -73,18 +74,6 @@ void OffsetCheckpoints::write(Written then, std::optional<TopicPartition> log) {
     awaiting_.push_back(std::move(asked));
     if (!std::exchange(under_way_, true)) next_round();
   });
-}
-
-// Its files are being changed, so recovery has to check all of them.
-void OffsetCheckpoints::begin_absence(const Shard& shard, const replica::Partition& partition) {
-  const storage::Log& log = partition.log();
-  absent_[shard.index()].push_back({log.name(), partition.topic_id(), log.directory(), 0,
-                                    storage::checkpointed_start(log),
-                                    partition.high_watermark_for_checkpoint()});
-}
-
-void OffsetCheckpoints::end_absence(const Shard& shard, const TopicPartition& name) {
-  std::erase_if(absent_[shard.index()], [&](const Offsets& offsets) { return offsets.name == name; });
 }
 
 void OffsetCheckpoints::next_round() {
@@ -98,7 +87,7 @@ void OffsetCheckpoints::next_round() {
   for (auto& shard : node_.shards) {
     shard->post([this, round, &shard = *shard] {
       ShardOffsets& known = known_[shard.index()];
-      if (!known || !absent_[shard.index()].empty() || !are_current(*known, shard)) known = collect(shard);
+      if (!known || !absent_.of(shard.index()).empty() || !are_current(*known, shard)) known = collect(shard);
       round->all[shard.index()] = known;
       shard.for_each_partition(
           [&](const replica::Partition& partition) { round->bytes += partition.log().size_bytes(); });
@@ -119,7 +108,12 @@ bool OffsetCheckpoints::are_current(const std::vector<Offsets>& known, Shard& sh
 }
 
 OffsetCheckpoints::ShardOffsets OffsetCheckpoints::collect(Shard& shard) const {
-  auto all = std::make_shared<std::vector<Offsets>>(absent_[shard.index()]);
+  auto all = std::make_shared<std::vector<Offsets>>();
+  // The files of an absent log are being changed, so recovery has to check all of them.
+  for (const AbsentLogs::Entry& log : absent_.of(shard.index())) {
+    all->push_back(
+        {log.name, log.topic_id, log.directory, 0, log.checkpointed_start, log.checkpointed_high_watermark});
+  }
   shard.for_each_partition([&](const replica::Partition& partition) {
     const storage::Log& log = partition.log();
     all->push_back({log.name(), partition.topic_id(), log.directory(), log.recovery_point(),
@@ -241,7 +235,8 @@ Status OffsetCheckpoints::finish(bool whole) {
     }
     TRIBUTARY_TRY(write_to(*directory, all, std::move(there)));
   }
-  for (const auto& of_shard : absent_) {
+  for (size_t i = 0; i < node_.shards.size(); ++i) {
+    const auto& of_shard = absent_.of(i);
     if (!of_shard.empty())
       return fail(Errc::kBusy, of_shard.front().directory + " was being truncated or moved");
   }

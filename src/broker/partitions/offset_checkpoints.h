@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "partitions/absent_logs.h"
 #include "partitions/partition_service.h"
 #include "tributary/base/mutex.h"
 #include "tributary/replica/partition.h"
@@ -21,8 +22,8 @@ class OffsetCheckpoints {
   // later ones, are on disk.
   using Written = std::function<void(const Status&)>;
 
-  // Both must outlive this object.
-  OffsetCheckpoints(PartitionService& service, const Directories& directories);
+  // The arguments must outlive this object.
+  OffsetCheckpoints(PartitionService& service, const Directories& directories, const AbsentLogs& absent);
   ~OffsetCheckpoints();
 
   // If `log` is given, `then` only gets the result for that log's directory, so a full disk does not affect
@@ -31,10 +32,6 @@ class OffsetCheckpoints {
   // The last write, after the shards have stopped. `whole`: all logs were opened. If not, the files keep
   // their values for the others. Fails if a log is away from its shard, because it was not closed.
   Status finish(bool whole);
-
-  // The checkpoints keep the offsets of a partition while it is away from its shard. On that shard.
-  void begin_absence(const Shard& shard, const replica::Partition& partition);
-  void end_absence(const Shard& shard, const storage::TopicPartition& name);
 
  private:
   struct Waiter {
@@ -62,7 +59,7 @@ class OffsetCheckpoints {
   PartitionService& service_;
   Node& node_ = service_.node;
   const Directories& directories_;
-  std::vector<std::vector<Offsets>> absent_;  // each shard uses its own
+  const AbsentLogs& absent_;
   // Control thread.
   std::vector<Waiter> awaiting_;
   bool under_way_ = false;

@@ -60,7 +60,8 @@ PartitionManager::PartitionManager(PartitionService& service, storage::FileSyste
     : service_(service),
       fs_(fs),
       directories_(std::move(directories)),
-      checkpoints_(service, directories_),
+      absent_logs_(service.node.shards.size()),
+      checkpoints_(service, directories_, absent_logs_),
       partitions_in_(directories_.size()),
       leaderless_logs_(service,
                        [this](const Key& key) {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "partitions/absent_logs.h"
 #include "partitions/incomplete_logs.h"
 #include "partitions/leaderless_logs.h"
 #include "partitions/offset_checkpoints.h"
@@ -78,6 +79,7 @@ class PartitionManager {
   // The same for `work` that changes the log in place. It does not run if the log is not open.
   void borrow_log(const std::pair<Uuid, int32_t>& key, std::function<void(storage::Log&)> work,
                   std::function<void()> done);
+  const AbsentLogs& absent_logs() const { return absent_logs_; }  // taken by these two; on a shard
   // Where the replica is to be created if this broker gets it. Known until a restart, as in Kafka.
   void prefer_directory(storage::TopicPartition name, size_t directory);
   void remove_directory(std::string path) { delete_later(std::move(path)); }
@@ -173,6 +175,7 @@ class PartitionManager {
   Node& node_ = service_.node;
   storage::FileSystem& fs_;
   std::vector<std::unique_ptr<storage::LogDirectory>> directories_;
+  AbsentLogs absent_logs_;
   OffsetCheckpoints checkpoints_;
   std::vector<storage::LogDirectory::OffsetCheckpoint> recovery_points_;  // as read at start, by directory
   std::vector<std::optional<storage::LogDirectory::OffsetCheckpoint>> log_starts_;  // null: malformed

@@ -100,7 +100,7 @@ void PartitionManager::replace_log(const Key& key, size_t directory, Swap swap,
         if (partition) {
           // Answers waiting requests, and frees the log's staged batches: the log may come back.
           (void)partition->flush();
-          checkpoints_.begin_absence(shard, *partition);
+          absent_logs_.add(shard.index(), *partition);
           result->high_watermark = partition->high_watermark();
           partition->abandon(wire::ErrorCode::kNotLeaderOrFollower);
           result->live = partition->take_log();
@@ -164,7 +164,7 @@ void PartitionManager::swapped(Swapped result, const std::function<void(const St
     gone(result.name);
   }
   if (wanted && left) report_directory(*image_->find_topic(result.key.first), result.key.second);
-  shard.post([this, &shard, name = result.name] { checkpoints_.end_absence(shard, name); });
+  shard.post([this, &shard, name = result.name] { absent_logs_.remove(shard.index(), name); });
   done(outcome);
   checkpoint([](const Status&) {});
 }

@@ -8,6 +8,23 @@
 namespace tributary::broker::test {
 namespace {
 
+// Replicas in a directory, and copies on their way to it.
+std::pair<size_t, size_t> shown_in(RunningBroker& broker, const std::string& path) {
+  auto client = broker.client();
+  wire::DescribeLogDirsRequest request;
+  request.topics.reset();  // all
+  auto reply = client.call<wire::DescribeLogDirsResponse>(request, 4);
+  EXPECT_TRUE(reply);
+  size_t replicas = 0, copies = 0;
+  for (const auto& result : reply->results) {
+    if (result.log_dir != path) continue;
+    for (const auto& topic : result.topics) {
+      for (const auto& partition : topic.partitions) (partition.is_future_key ? copies : replicas) += 1;
+    }
+  }
+  return {replicas, copies};
+}
+
 class ReplicaMovesTest : public ::testing::Test {
  protected:
   ReplicaMovesTest()
@@ -45,22 +62,7 @@ class ReplicaMovesTest : public ::testing::Test {
     auto client = broker_.client();
     topic_ = create_topic(client, "moved");
   }
-  // Replicas in a directory, and copies on their way to it.
-  std::pair<size_t, size_t> shown(const std::string& path) {
-    auto client = broker_.client();
-    wire::DescribeLogDirsRequest request;
-    request.topics.reset();  // all
-    auto reply = client.call<wire::DescribeLogDirsResponse>(request, 4);
-    EXPECT_TRUE(reply);
-    size_t replicas = 0, copies = 0;
-    for (const auto& result : reply->results) {
-      if (result.log_dir != path) continue;
-      for (const auto& topic : result.topics) {
-        for (const auto& partition : topic.partitions) (partition.is_future_key ? copies : replicas) += 1;
-      }
-    }
-    return {replicas, copies};
-  }
+  std::pair<size_t, size_t> shown(const std::string& path) { return shown_in(broker_, path); }
 
   TempDirectory other_;
   RunningBroker broker_;
@@ -92,6 +94,22 @@ TEST_F(ReplicaMovesTest, Move_HowFarItWasCleaned_IsKnownInItsNewPlace) {
   ASSERT_TRUE(eventually([&] { return moved() == 1; }));
   std::ifstream checkpoint(dir(to) + "/cleaner-offset-checkpoint");
   EXPECT_EQ(std::string(std::istreambuf_iterator<char>(checkpoint), {}), "0\n1\nmoved 0 0\n");
+}
+
+// Tools such as kafka-reassign-partitions take a replica in its old directory without a copy for a
+// canceled move.
+TEST_F(ReplicaMovesTest, EveryDescription_ShowsTheCopyOrTheMovedReplica) {
+  make_topic();
+  for (int moves = 1; moves <= 30; ++moves) {
+    const std::string to = dir(away());
+    ASSERT_EQ(move(to), ErrorCode::kNone);
+    for (size_t replicas = 0; replicas == 0;) {
+      const auto there = shown(to);
+      ASSERT_EQ(there.first + there.second, 1u) << "move " << moves;
+      replicas = there.first;
+    }
+    ASSERT_TRUE(eventually([&] { return moved() == moves; }));
+  }
 }
 
 TEST_F(ReplicaMovesTest, UnknownPlacesAndReplicas_AreRefused) {
@@ -267,6 +285,19 @@ TEST_F(FailingMoves, Stop_WhileTheLogIsAwayFromItsShard_IsClean) {
   disk_.let_go();
   const Status outcome = stopped.get();
   EXPECT_TRUE(outcome) << outcome.error().message;
+}
+
+TEST_F(FailingMoves, LogThatIsAwayFromItsShard_IsStillDescribed) {
+  start("network.threads=3");
+  disk_.holds_syncs(to_ + "/cleaner-offset-checkpoint");
+  EXPECT_EQ(move_replica(*broker_, to_, "moved"), ErrorCode::kNone);
+  disk_.await_sync();
+  EXPECT_EQ(shown_in(*broker_, from_), std::pair(size_t{1}, size_t{0}));
+  EXPECT_EQ(shown_in(*broker_, to_), std::pair(size_t{0}, size_t{1}));
+  disk_.let_go();
+  ASSERT_TRUE(eventually_counts("tributary_replica_moves_completed_total", 1));
+  EXPECT_EQ(shown_in(*broker_, from_), std::pair(size_t{0}, size_t{0}));
+  EXPECT_EQ(shown_in(*broker_, to_), std::pair(size_t{1}, size_t{0}));
 }
 
 // Producers go on while the log is taken away for the last step, and comes back.
