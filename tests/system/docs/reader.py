@@ -17,7 +17,7 @@ TARGETS = {"make run": ("examples/one-broker", " ready\n"), "make cluster": ("ex
            "make store": ("examples/object-store", "is ready")}
 # A reader is slower than this test. So a command that only reads is repeated until it prints what the page shows.
 ONLY_READS = re.compile(r"(?:\w+=\S+ )*(?:curl (?!.*(?:-X|-d|--data|--json))|grep |ls |find |cat |tail |kcat .*-[CL]|"
-                        r"tributary (?:[a-z][a-z-]* ){0,2}(?:list|describe|status|health|info|show|verify|check|can-stop|get|"
+                        r"tributary (?:[a-z][a-z-]* ){0,2}(?:list|logs|describe|status|health|info|show|verify|check|can-stop|get|"
                         r"consume(?!.* -(?:g|-group) ))\b)")
 
 
