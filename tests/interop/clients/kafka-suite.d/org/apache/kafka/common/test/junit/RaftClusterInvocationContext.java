@@ -12,6 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.api.ClusterConfig;
 import org.apache.kafka.common.test.api.Type;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.fault.FaultHandlerException;
@@ -45,6 +46,11 @@ import java.util.stream.Collectors;
  * only its name and constructor with the original, because Kafka's ClusterTestExtensions calls them.
  */
 public class RaftClusterInvocationContext implements TestTemplateInvocationContext {
+    // These tests acknowledge a record as soon as the broker is back. A client that is still in its reconnect backoff fails the request
+    // without sending it. The harness cannot see the client, so it waits for the longest backoff: reconnect.backoff.max.ms plus 20% jitter.
+    private static final String ACKNOWLEDGES_AFTER_RESTART = "testLeaderRestartWithoutLeadershipChangeExplicitAcknowledgement";
+    private static final long LONGEST_RECONNECT_BACKOFF_MS = 1200;
+
     private final ClusterConfig config;
     private final boolean combined;
 
@@ -66,7 +72,7 @@ public class RaftClusterInvocationContext implements TestTemplateInvocationConte
     public List<Extension> getAdditionalExtensions() {
         External cluster = new External();
         return List.of(
-            (BeforeEachCallback) context -> cluster.before(),
+            (BeforeEachCallback) cluster::before,
             (TestExecutionExceptionHandler) (context, failure) -> {
                 // the test may have caught our TestAbortedException and thrown something else
                 if (cluster.external != null && cluster.external.touched().isPresent()) {
@@ -83,8 +89,10 @@ public class RaftClusterInvocationContext implements TestTemplateInvocationConte
         private ExternalCluster external;
         private boolean started;
         private boolean stopped;
+        private boolean needsReconnectedClient;
 
-        void before() {
+        void before(ExtensionContext context) {
+            needsReconnectedClient = context.getRequiredTestMethod().getName().startsWith(ACKNOWLEDGES_AFTER_RESTART);
             // A test for both kinds of quorum runs once: with dedicated controllers if it has several brokers, which it may stop,
             // and otherwise in combined mode.
             if (config.clusterTypes().containsAll(Set.of(Type.KRAFT, Type.CO_KRAFT)) && combined == config.numBrokers() > 1) {
@@ -158,6 +166,7 @@ public class RaftClusterInvocationContext implements TestTemplateInvocationConte
         @Override
         public void startBroker(int id) {
             external.startBroker(id);
+            if (needsReconnectedClient) Utils.sleep(LONGEST_RECONNECT_BACKOFF_MS);
         }
 
         @Override
