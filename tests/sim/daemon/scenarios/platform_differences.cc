@@ -170,7 +170,9 @@ void promoted_copy_is_deleted_and_created_again(Site& site) {
   region.tool("topic delete central.eu.orders");
   region.tool("config unset --broker-defaults tributary.mirror.central.eu.orders");
   // The link reports a possible loss if it has not read to the end of the deleted topic.
-  if (has(platform.run("status").errors, "link waive central")) region.tool("link waive central");
+  // It is a warning if nothing else is wrong.
+  const auto status = platform.run("status");
+  if (has(status.errors + status.output, "link waive central")) region.tool("link waive central");
   expect_no_difference(platform);
 }
 
