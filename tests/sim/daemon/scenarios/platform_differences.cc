@@ -166,9 +166,15 @@ void promoted_copy_is_deleted_and_created_again(Site& site) {
   centre.tool("topic delete eu.orders");
   centre.tool("link delete eu");
   EVENTUALLY(platform.run("apply").code == 0);
-  expect_fault(platform, "delete this mirror");
-  region.tool("topic delete central.eu.orders");
-  region.tool("config unset --broker-defaults tributary.mirror.central.eu.orders");
+  const auto follow_advice = [&] {
+    expect_fault(platform, "delete this mirror");
+    region.tool("topic delete central.eu.orders");
+    region.tool("config unset --broker-defaults tributary.mirror.central.eu.orders");
+  };
+  follow_advice();
+  // A known limit: until its next metadata refresh, the link can create the mirror again.
+  os::sleep(10 * kSecond);
+  if (has(region.tool("topic list"), "central.eu.orders")) follow_advice();
   // The link reports a possible loss if it has not read to the end of the deleted topic.
   // It is a warning if nothing else is wrong.
   const auto status = platform.run("status");
