@@ -103,7 +103,10 @@ TEST_F(ReplicaMovesTest, EveryDescription_ShowsTheCopyOrTheMovedReplica) {
   for (int moves = 1; moves <= 30; ++moves) {
     const std::string to = dir(away());
     ASSERT_EQ(move(to), ErrorCode::kNone);
+    // Asks without a pause, because the last step of a move is short.
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
     for (size_t replicas = 0; replicas == 0;) {
+      ASSERT_TRUE(std::chrono::steady_clock::now() < deadline) << "move " << moves << " is stuck";
       const auto there = shown(to);
       ASSERT_EQ(there.first + there.second, 1u) << "move " << moves;
       replicas = there.first;
