@@ -55,6 +55,8 @@ TEST(JobPool, Stop_WaitsForTheCallAndAllowsNoOther) {
   EXPECT_EQ(calls, 1);
 }
 
+// These test the C library's allocator, which the sanitizers replace.
+#if !__has_feature(address_sanitizer) && !__has_feature(thread_sanitizer)
 TEST(JobPool, IdleThread_KeepsNoMemoryOfItsLastJob) {
   constexpr size_t kLarge = 14 << 20;
   keep_freed_memory();
@@ -70,7 +72,7 @@ TEST(JobPool, IdleThread_KeepsNoMemoryOfItsLastJob) {
   pool.start();
   job.run_now();
   done.wait();
-  if (heap_after_job < kLarge) GTEST_SKIP() << "a sanitizer has replaced the allocator";
+  ASSERT_GE(heap_after_job, kLarge);
   EXPECT_TRUE(test::eventually([&] { return ::mallinfo2().arena < heap_after_job - kLarge / 2; }));
 }
 
@@ -91,7 +93,7 @@ TEST(JobPool, IdleThread_KeepsNoFreedMemoryBetweenLiveBlocks) {
   pool.start();
   job.run_now();
   done.wait();
-  if (::mallinfo2().arena < kLarge) GTEST_SKIP() << "a sanitizer has replaced the allocator";
+  ASSERT_GE(::mallinfo2().arena, kLarge);
   const uintptr_t page = middle - middle % static_cast<uintptr_t>(::sysconf(_SC_PAGESIZE));
   EXPECT_TRUE(test::eventually([&] {
     idle.run_now();
@@ -99,6 +101,7 @@ TEST(JobPool, IdleThread_KeepsNoFreedMemoryBetweenLiveBlocks) {
     return ::syscall(SYS_mincore, page, 1, &is_resident) == 0 && (is_resident & 1) == 0;
   }));
 }
+#endif
 
 TEST(JobPool, Job_TakesAsManyThreadsAsItMayAndNoMore) {
   constexpr int kThreads = 3, kCalls = 300;
