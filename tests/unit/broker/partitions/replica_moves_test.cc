@@ -104,9 +104,8 @@ TEST_F(ReplicaMovesTest, EveryDescription_ShowsTheCopyOrTheMovedReplica) {
     const std::string to = dir(away());
     ASSERT_EQ(move(to), ErrorCode::kNone);
     // Asks without a pause, because the last step of a move is short.
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-    for (size_t replicas = 0; replicas == 0;) {
-      ASSERT_TRUE(std::chrono::steady_clock::now() < deadline) << "move " << moves << " is stuck";
+    for (size_t replicas = 0, requests = 0; replicas == 0; ++requests) {
+      ASSERT_LT(requests, 1'000'000u) << "move " << moves << " is stuck";
       const auto there = shown(to);
       ASSERT_EQ(there.first + there.second, 1u) << "move " << moves;
       replicas = there.first;
