@@ -10,7 +10,7 @@ namespace tributary::ops {
 using SourceTopics = std::map<std::string, std::string>;  // by the names of their mirrors
 
 // Warns of each subject in which the latest version of the link's source will follow one that the source
-// lacks.
+// lacks, and of versions that stay in this cluster although the source has deleted them or never had them.
 void note_diverged_subjects(Session& session, const LinkStatus& link, const SourceTopics& topics);
 
 }  // namespace tributary::ops

@@ -385,6 +385,43 @@ void failback_reports_versions_that_were_never_compared(Site& site) {
                fmt::format("ID {} in the other", in_centre)}));
 }
 
+// The region has a version that the centre never got, and the centre deletes subjects meanwhile.
+void failback_reports_versions_that_outlive_a_deletion(Site& site) {
+  const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
+  begin_with_copied_schema(site);
+  register_schema(site, 1, "orders-key", 2);
+  const int shared = register_schema(site, 1, "shop.Fee", 3);
+  EVENTUALLY(number_of_schema(site, 4, shared) == 3);
+  promote(centre, "eu");
+  EVENTUALLY(has(call_registry(site, 4, "GET", "/subjects").dump(), R"("shop.Fee")"));  // adopted
+  const int lost = register_schema(site, 1, "orders-value", 4);
+  for (const char* subject : {"eu.orders-key", "eu.orders-value", "shop.Fee"})
+    centre.tool("schema delete {}", subject);
+  const int last = register_schema(site, 4, "last", 5);
+  region.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(number_of_schema(site, 1, last) == 5 && region.attempt("link failback central --dry-run"));
+  const Words warnings = {fmt::format("orders-value keeps version 2 (ID {}) in this cluster", lost),
+                          fmt::format("shop.Fee keeps version 1 (ID {}) in this cluster", shared)};
+  const Outcome failback = region.attempt("link failback central");
+  EXPECT(says(failback, 0, warnings) && !has(failback.errors, "orders-key"));
+  EVENTUALLY(says(region.attempt("link promote central"), 0, warnings));
+  EVENTUALLY(call_registry(site, 1, "GET", "/subjects/orders-value/versions") == Json({2}));
+  EVENTUALLY(!has(call_registry(site, 1, "GET", "/subjects").dump(), R"("orders-key")"));
+}
+
+void failback_reports_a_subject_that_was_deleted_permanently(Site& site) {
+  const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
+  begin_with_copied_schema(site);
+  promote(centre, "eu");
+  EVENTUALLY(has(call_registry(site, 4, "GET", "/subjects").dump(), R"("eu.orders-value")"));  // adopted
+  call_registry(site, 4, "DELETE", "/subjects/eu.orders-value");
+  call_registry(site, 4, "DELETE", "/subjects/eu.orders-value?permanent=true");
+  const int last = register_schema(site, 4, "last", 5);
+  region.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(number_of_schema(site, 1, last) == 5 && region.attempt("link failback central --dry-run"));
+  EXPECT(says(region.attempt("link failback central"), 0, {"orders-value keeps version 1"}));
+}
+
 // The clients are still in the centre after the first step of the failback.
 void promotion_reports_versions_that_were_never_compared(Site& site) {
   const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
@@ -525,6 +562,8 @@ const Subject kSubject("schemas", {SCENARIO(writers_on_all_brokers_with_kills),
                                    SCENARIO(failover_compares_versions_without_its_source),
                                    SCENARIO(second_failover_adopts_new_subjects),
                                    SCENARIO(failback_reports_versions_that_were_never_compared),
+                                   SCENARIO(failback_reports_versions_that_outlive_a_deletion),
+                                   SCENARIO(failback_reports_a_subject_that_was_deleted_permanently),
                                    SCENARIO(link_does_not_wait_for_the_own_schemas),
                                    SCENARIO(recovered_region_gives_no_id_twice)});
 
