@@ -2047,7 +2047,7 @@ components:
       allOf: [{$ref: '#/components/schemas/MirrorChoice'}]
       type: object
       properties:
-        force: {type: boolean, description: Continues even if the promoted copy was trimmed or open transactions cannot be aborted.}
+        force: {type: boolean, description: "Continues even if the promoted copy was trimmed, open transactions cannot be aborted, or writes cannot be blocked."}
         lossless: {type: boolean, description: Changes nothing if this cluster has open transactions or records that the other one lacks.}
     MirrorState:
       type: object

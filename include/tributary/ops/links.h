@@ -35,6 +35,7 @@ struct LinkStatus {
   bool has_source = false;       // it reaches its source, and all its topics there
   bool is_waived = false;        // nothing waits for its source until that is back
   Json audit;  // the last result of `platform verify`; only link_list() and link_describe() read it
+  std::vector<reports::BlockedPartition> blocked;
 
   std::vector<std::string> source() const;  // the addresses in its definition
   size_t failed() const;

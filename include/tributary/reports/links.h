@@ -53,6 +53,15 @@ struct LinkReturn {  // a topic that can become a mirror of its promoted copy, o
   }
 };
 
+// Its leader rejects writes (link/write_block.h), and has committed all that it has accepted.
+struct BlockedPartition {
+  std::string topic;
+  int32_t partition = 0;
+  std::string block;  // its value
+
+  void fields(auto& f) { f("block", block, "partition", partition, "topic", topic); }
+};
+
 // A link with long lists takes several parts. Those after the first have no state, but only the name and more
 // items.
 struct Link {
@@ -67,9 +76,11 @@ struct Link {
   int64_t waived_ms = 0;    // of the last waiver; 0: there was none
   bool has_source = false;  // its coordinator reaches the source, and all its topics there
   bool is_waived = false;   // nothing waits for its source
+  std::vector<BlockedPartition> blocked = {};
 
   void fields(auto& f) {
     const bool first = f.has(!state.empty());
+    if (f.has(!blocked.empty())) f("blocked", blocked);
     if (first) f("cluster_id", cluster_id, "coordinator", coordinator, "definition", definition);
     if (first || !flows.empty()) f("flows", flows);
     if (first) f("group_errors", group_errors, "group_offsets", group_offsets);

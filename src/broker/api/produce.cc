@@ -79,6 +79,13 @@ std::optional<storage::AppendError> refuse_topic(const replica::Partition& parti
             partition.name().topic),
         {}};
   }
+  if (partition.is_blocked) {  // producers try again
+    return storage::AppendError{
+        ErrorCode::kNotEnoughReplicas,
+        fmt::format("{} is blocked by a failback, which is about to turn it into a mirror",
+                    partition.name().topic),
+        {}};
+  }
   if (allowed || !control::is_internal_topic(partition.name().topic)) return std::nullopt;
   return storage::AppendError{ErrorCode::kInvalidTopicException,
                               fmt::format("Cannot append to internal topic {}", partition.name().topic),

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/link/recovery_order.h"
+#include "tributary/link/write_block.h"
 
 namespace tributary::broker {
 
@@ -28,6 +29,15 @@ void report_closed_topics(const control::Image& image, const link::MirrorTopics&
   report("restore_abandoned", state.abandoned,
          "writes are rejected, because a restore or recovery has not finished; if its command is no longer "
          "running, run it again",
+         Severity::kUnhealthy);
+  std::set<std::string> blocked;
+  for (const auto& [topic, value] :
+       link::read_write_blocks(image.find_config(control::ResourceType::kBroker, "")))
+    blocked.insert(topic);
+  report("failback_unfinished", blocked,
+         fmt::format("writes are rejected, because a failback has not finished; if its command is no longer "
+                     "running, run it again, or cancel it with 'tributary config unset --broker-defaults {}'",
+                     link::write_block_key(blocked.size() == 1 ? *blocked.begin() : "TOPIC")),
          Severity::kUnhealthy);
   report(
       "records_aside", state.kept,

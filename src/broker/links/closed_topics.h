@@ -1,4 +1,5 @@
-// Shows in the health of the cluster which topics refuse writes because of a recovery or a restore.
+// Shows in the health of the cluster which topics refuse writes because of a recovery, a restore or a
+// failback.
 #pragma once
 #include "shard/health_problems.h"
 #include "tributary/link/mirror_topic.h"

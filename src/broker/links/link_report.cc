@@ -8,6 +8,7 @@
 #include "shard/ask_shard.h"
 #include "shard/shard.h"
 #include "tributary/link/promotion.h"
+#include "tributary/link/write_block.h"
 
 namespace tributary::broker {
 
@@ -15,6 +16,7 @@ void ask_links(LinkService& service, std::function<void(const LinksReport&)> don
   const auto report_of = [](Shard& shard) {
     LinksReport own;
     shard.links().report(own.copies);
+    own.blocked = shard.links().blocked_partitions();
     own.counts = shard.links().counts();
     return own;
   };
@@ -23,6 +25,7 @@ void ask_links(LinkService& service, std::function<void(const LinksReport&)> don
     report.links = service.agents->report();
     for (LinksReport& own : by_shard) {
       std::ranges::move(own.copies, std::back_inserter(report.copies));
+      std::ranges::move(own.blocked, std::back_inserter(report.blocked));
       for (const auto& [flow, some] : own.counts) report.counts[flow].add(some);
     }
     report.conclude();
@@ -198,6 +201,9 @@ std::vector<std::string> to_json(const LinksReport& report, NodeId broker) {
       parts.add(&reports::Link::returns, to_told(link, topic, offered));
     for (const CopyReport& copy : report.copies) {
       if (copy.link == link.name) parts.add(&reports::Link::flows, to_told(copy));
+    }
+    for (const reports::BlockedPartition& one : report.blocked) {
+      if (link::link_of_write_block(one.block) == link.name) parts.add(&reports::Link::blocked, one);
     }
     parts.close();
   }

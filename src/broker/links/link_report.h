@@ -94,6 +94,7 @@ struct LinksReport {
   std::vector<LinkReport> links;
   std::vector<CopyReport> copies;
   CountsByFlow counts;
+  std::vector<reports::BlockedPartition> blocked;
 
   // To be called when everything has been collected. Says why mirrors are stopped, and whether each link
   // copies everything that it should.

@@ -457,6 +457,18 @@ void ShardLinks::report(std::vector<CopyReport>& copies) const {
   });
 }
 
+std::vector<reports::BlockedPartition> ShardLinks::blocked_partitions() const {
+  std::vector<reports::BlockedPartition> blocked;
+  if (write_blocks_.empty()) return blocked;
+  shard_.for_each_partition([&](const replica::Partition& partition) {
+    const auto& [topic, index] = partition.name();
+    if (partition.is_blocked && partition.is_leader() &&
+        partition.high_watermark() == partition.log().next_offset())
+      blocked.push_back({topic, index, write_blocks_.at(topic)});
+  });
+  return blocked;
+}
+
 // Tells a recovery where a log ends that it is about to copy. Returns false for other partitions.
 bool ShardLinks::report_closed(const replica::Partition& partition, std::vector<CopyReport>& copies) const {
   const auto& [topic, index] = partition.name();
@@ -564,6 +576,7 @@ void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition
 void ShardLinks::note_origin(replica::Partition& partition) const {
   const auto& [topic, index] = partition.name();
   partition.is_mirror = is_mirror(topic);
+  partition.is_blocked = write_blocks_.contains(topic);
   const bool is_closed = in_recovery_ && link::is_closed(*in_recovery_, topic);
   partition.is_restoring = is_closed || (partition.is_mirror && mirror_of(topic)->is_restoring());
   const link::MirrorTopic* mirror = mirror_of(topic);
@@ -580,6 +593,7 @@ void ShardLinks::on_image(const control::ImagePtr& before, const control::ImageP
   // Revisions share the parts that did not change, so it is enough to compare pointers.
   if (!was_in_recovery && !in_recovery_ && defaults_of(before) == defaults_of(image)) return;
   mirrors_ = link::MirrorTopics::read(defaults_of(image), *mirrors_);
+  write_blocks_ = link::read_write_blocks(defaults_of(image));
   shard_.for_each_partition([&](replica::Partition& partition) {
     note_origin(partition);
     if (partition.is_leader()) take_step(partition);

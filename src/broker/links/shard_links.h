@@ -15,6 +15,7 @@
 #include "partitions/log_cuts.h"
 #include "tributary/link/gathered_topics.h"
 #include "tributary/link/plan.h"
+#include "tributary/link/write_block.h"
 #include "tributary/wire/archive_notes.h"
 
 namespace tributary::broker {
@@ -169,6 +170,7 @@ class ShardLinks final : public ShardPart {
   void on_removing(replica::Partition& partition) override;
   void stop() override;
   void report(std::vector<CopyReport>& copies) const;
+  std::vector<reports::BlockedPartition> blocked_partitions() const;
   // They never fall while their link and their topic exist: not with a pause, nor with another leader.
   CountsByFlow counts() const;
   void set_defined(const std::set<std::string>& links);
@@ -219,6 +221,7 @@ class ShardLinks final : public ShardPart {
   std::set<std::string> defined_;                  // the names of all links
   std::shared_ptr<const ExpectedLinks> expected_;  // null until the definitions are read
   std::shared_ptr<const link::MirrorTopics> mirrors_ = std::make_shared<const link::MirrorTopics>();
+  link::WriteBlocks write_blocks_;
 };
 
 }  // namespace tributary::broker

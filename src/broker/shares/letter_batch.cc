@@ -18,6 +18,7 @@ class LetterAppend final : public replica::AppendObserver, public std::enable_sh
     if (partition == nullptr) return end(wire::ErrorCode::kNotLeaderOrFollower);
     if (partition->is_mirror || partition->is_restoring)
       return end(wire::ErrorCode::kInvalidRequest, "it is a mirror, or is being restored");
+    if (partition->is_blocked) return end(wire::ErrorCode::kInvalidRequest, "a failback blocks writes to it");
     const TimestampMs now = here.node().clock.wall_ms();
     std::optional<storage::Validation> validated;
     if (SchemaDemand* demand = here.shares().dead_letters().demand_of(*partition)) {

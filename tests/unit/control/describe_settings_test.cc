@@ -13,7 +13,7 @@ TEST(DescribeSettings, Description_HasOnlyTheNamesOfSecretsAndOfUnknownSettings)
   Replay replay({.accepts_rules = true});
   for (const char* name :
        {"log.retention.ms", "ssl.key.password", "some.plugin.token", "tributary.archive.topics",
-        "tributary.link.eu", "tributary.mirror.orders", "tributary.hold.ended"})
+        "tributary.link.eu", "tributary.mirror.orders", "tributary.hold.ended", "tributary.failback.orders"})
     ASSERT_TRUE(replay.apply(md::ConfigRecord{4, "", name, "7", {}}));
   const ByteView key = as_bytes("secret");
   ASSERT_TRUE(replay.apply(md::UserScramCredentialRecord{"anna", 2, key, key, key, 8192, {}}));

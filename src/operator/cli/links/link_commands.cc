@@ -119,8 +119,8 @@ void add_link_commands(CLI::App& program, Session& session) {
   back.add_flag("-d,--dry,--dry-run", failback.dry_run,
                 "Only show which records would be removed from this cluster");
   back.add_flag("--force", failback.force,
-                "Continue although records may have been trimmed from the promoted copy, or open "
-                "transactions cannot be aborted");
+                "Continue although records may have been trimmed from the promoted copy, open "
+                "transactions cannot be aborted, or writes cannot be blocked");
   back.add_flag("--lossless", failback.lossless,
                 "Change nothing if this cluster has open transactions, or records that the other one lacks");
   CLI::App& again = *link.add_subcommand(

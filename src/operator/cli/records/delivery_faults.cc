@@ -4,6 +4,7 @@
 
 #include "tributary/base/parse_number.h"
 #include "tributary/client/kafka_error.h"
+#include "tributary/link/write_block.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/health.h"
 #include "tributary/ops/links.h"
@@ -63,7 +64,9 @@ Result<std::string> DeliveryFaults::find_obstacle(std::string topic, int32_t par
     TRIBUTARY_ASSIGN(std::string fault, find_disk_fault(info.leader, topic, info.index));
     if (!fault.empty()) return fault;
   }
-  return std::string();
+  const auto block = read_config(cluster_, {ConfigResource::Type::kBroker, ""}, link::write_block_key(topic));
+  if (block.value_or("").empty()) return std::string();
+  return std::string("a failback blocks writes to the topic; see 'tributary cluster health'");
 }
 
 // This also fails if the leader cannot be reached.

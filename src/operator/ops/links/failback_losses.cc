@@ -90,13 +90,16 @@ Status count_losses(Session& session, FailbackCut& cut) {
   TRIBUTARY_ASSIGN(const CutPart part, read_cut_part(session, cut));
   TRIBUTARY_ASSIGN(cut.aborted, find_aborted(session, cut, part.committed));
   cut.records = part.records;
-  if (!cut.aborted->first) return {};
+  return {};
+}
+
+void note_aborted_records(Session& session, const FailbackCut& cut) {
+  if (!cut.aborted || !cut.aborted->first) return;
   session.report.warn_last(fmt::format(
       "{0}-{1}: the failback also aborts {2} before COMMON-END, because only this cluster has committed the "
       "transaction. To save them before the failback, run 'tributary consume {0} -p {1} -o {3}:end "
       "--read-committed'. Afterward, they cannot be distinguished from other aborted records",
       cut.topic, cut.partition, number_of(cut.aborted->records, "record"), *cut.aborted->first));
-  return {};
 }
 
 }  // namespace tributary::ops

@@ -4,7 +4,8 @@
 
 namespace tributary::ops {
 
-// Reads the partition. If that succeeds, it sets `cut.records` and `cut.aborted`, and warns about the latter.
+// Reads the partition. If that succeeds, it sets `cut.records` and `cut.aborted`.
 Status count_losses(Session& session, FailbackCut& cut);
+void note_aborted_records(Session& session, const FailbackCut& cut);
 
 }  // namespace tributary::ops

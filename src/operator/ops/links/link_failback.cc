@@ -5,6 +5,7 @@
 
 #include "common/wording.h"
 #include "links/diverged_subjects.h"
+#include "links/failback_block.h"
 #include "links/failback_fencing.h"
 #include "links/failback_losses.h"
 #include "links/link_effects.h"
@@ -163,10 +164,14 @@ std::optional<Offset> trim_of(const LinkReturn& offer, size_t partition) {
   return partition < offer.trimmed->size() ? (*offer.trimmed)[partition] : 0;
 }
 
-Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
+std::vector<std::string> topics_of(const std::vector<LinkReturn>& returns) {
   std::vector<std::string> names(returns.size());
   std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
-  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(names));
+  return names;
+}
+
+Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
+  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(topics_of(returns)));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
   TRIBUTARY_ASSIGN(const OffsetList stable_ends,
                    list_offsets(session.cluster(), metadata, kLatest, Isolation::kReadCommitted));
@@ -196,10 +201,18 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
   return cuts;
 }
 
-// A failback must remain possible if the records that it deletes are unreadable.
+// Reads only the partitions that have grown since the `earlier` count. A failback must remain possible if the
+// records that it deletes are unreadable.
 Status count_all_losses(Session& session, std::vector<FailbackCut>& cuts,
-                        const LinkFailbackOptions& options) {
+                        const std::vector<FailbackCut>& earlier, const LinkFailbackOptions& options) {
+  std::map<PartitionId, const FailbackCut*> known;
+  for (const FailbackCut& cut : earlier) known[{cut.topic, cut.partition}] = &cut;
   for (FailbackCut& cut : cuts) {
+    if (const FailbackCut* before = known[{cut.topic, cut.partition}]; before && before->end == cut.end) {
+      cut.records = before->records;
+      cut.aborted = before->aborted;
+      continue;
+    }
     const Status counted = count_losses(session, cut);
     if (counted) continue;
     if (options.dry_run || options.lossless || counted.error().code == Errc::kCancelled) return counted;
@@ -295,6 +308,60 @@ void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cut
   }
 }
 
+Status count_again(Session& session, const std::vector<LinkReturn>& returns, std::vector<FailbackCut>& cuts,
+                   const LinkFailbackOptions& options) {
+  TRIBUTARY_ASSIGN(auto now, cuts_of(session, returns));
+  TRIBUTARY_TRY(count_all_losses(session, now, cuts, options));
+  cuts = std::move(now);
+  return options.lossless ? check_lossless(cuts) : Status{};
+}
+
+Status prepare_clients(Session& session, const std::vector<FailbackCut>& cuts,
+                       const LinkFailbackOptions& options) {
+  note_open_transactions(session, cuts);
+  note_compacted_topics(session, cuts);
+  TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
+  return fence_open_transactions(session, cuts, options);
+}
+
+// A transaction can still commit until it is fenced. The second confirmation is for a block that somebody
+// else has ended.
+Status prepare_while_blocked(Session& session, FailbackBlock& block, const std::vector<LinkReturn>& returns,
+                             std::vector<FailbackCut>& cuts, const LinkFailbackOptions& options) {
+  TRIBUTARY_TRY(block.confirm());
+  TRIBUTARY_TRY(count_again(session, returns, cuts, options));
+  TRIBUTARY_TRY(prepare_clients(session, cuts, options));
+  if (std::ranges::any_of(cuts, [](const FailbackCut& cut) { return cut.stable < cut.end; }))
+    TRIBUTARY_TRY(count_again(session, returns, cuts, options));
+  return block.confirm();
+}
+
+// Returns false if a broker has refused.
+Result<bool> start_failback(Session& session, const std::vector<LinkReturn>& returns,
+                            std::vector<FailbackCut>& cuts, const LinkFailbackOptions& options) {
+  FailbackBlock block(session, options, topics_of(returns));
+  if (auto begun = block.begin(); !begun.value_or(false)) return begun;
+  if (const Status ready = prepare_while_blocked(session, block, returns, cuts, options); !ready) {
+    block.cancel(ready.error());
+    return tl::unexpected(ready.error());
+  }
+  std::vector<ConfigChange> mirrors;
+  mirrors.reserve(returns.size());
+  for (const LinkReturn& offer : returns)
+    mirrors.push_back({ConfigOperation::kSet, mirror_key(offer.topic), offer.record.text});
+  return block.replace_with(std::move(mirrors));
+}
+
+void note_side_effects(Session& session, const LinkStatus& link, const std::vector<LinkReturn>& returns,
+                       const std::vector<FailbackCut>& cuts) {
+  for (const FailbackCut& cut : cuts) note_aborted_records(session, cut);
+  note_uncopied_groups(session, link, topics_of(returns));
+  SourceTopics sources;
+  for (const LinkReturn& offer : returns)
+    sources[offer.topic] = link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).topic;
+  note_diverged_subjects(session, link, sources);
+}
+
 }  // namespace
 
 std::optional<int64_t> FailbackCut::trimmed_offsets() const {
@@ -320,26 +387,16 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   TRIBUTARY_ASSIGN(const auto returns, choose(session, link, options));
   TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
   for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
-  TRIBUTARY_TRY(count_all_losses(session, cuts, options));
+  TRIBUTARY_TRY(count_all_losses(session, cuts, {}, options));
   if (options.lossless) TRIBUTARY_TRY(check_lossless(cuts));
-  note_open_transactions(session, cuts);
-  note_compacted_topics(session, cuts);
-  TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
+  if (options.dry_run) {
+    TRIBUTARY_TRY(prepare_clients(session, cuts, options));
+  } else {
+    TRIBUTARY_ASSIGN(const bool started, start_failback(session, returns, cuts, options));
+    if (!started) return std::nullopt;
+  }
   if (options.topics.empty()) report_blocked(session, link);
-  std::vector<std::string> topics(returns.size());
-  std::ranges::transform(returns, topics.begin(), &LinkReturn::topic);
-  note_uncopied_groups(session, link, topics);
-  SourceTopics sources;
-  for (const LinkReturn& offer : returns)
-    sources[offer.topic] = link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).topic;
-  note_diverged_subjects(session, link, sources);
-  TRIBUTARY_TRY(fence_open_transactions(session, cuts, options));
-  if (options.dry_run) return cuts;
-  std::vector<ConfigChange> changes;
-  for (const LinkReturn& offer : returns)
-    changes.push_back({ConfigOperation::kSet, mirror_key(offer.topic), offer.record.text});
-  TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes));
-  if (!changed) return std::nullopt;
+  note_side_effects(session, link, returns, cuts);
   return cuts;
 }
 

@@ -51,6 +51,7 @@ void add(LinkStatus& link, int32_t broker, const reports::Link& from) {
   }
   for (const LinkReturn& offer : from.returns) add(link, offer);
   std::ranges::copy(from.notes, std::back_inserter(link.notes));
+  std::ranges::copy(from.blocked, std::back_inserter(link.blocked));
   link.waived_ms = std::max(link.waived_ms, from.waived_ms);
   link.has_source |= from.has_source;
   link.is_waived |= from.is_waived;
