@@ -1,7 +1,8 @@
 // A failback must delete only records that it has counted. So its command first blocks writes to the topic,
 // and counts when all leaders have confirmed that. The change that starts the failback also ends the block.
 //
-// A block is in the cluster's dynamic configuration as tributary.failback.TOPIC.
+// A block is in the cluster's dynamic configuration as tributary.failback.TOPIC. The mirror's first record
+// repeats its value in the field "block", and the controller refuses the change if the two differ.
 #pragma once
 #include <map>
 #include <string>

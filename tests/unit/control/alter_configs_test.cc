@@ -243,6 +243,21 @@ TEST_F(AlterConfigs, ClusterDefault_TakesClusterWideSettingsOnly) {
   EXPECT_EQ(alter(request(kBroker, "", {{"tributary.link.x", kSet, "anything"}})), ErrorCode::kNone);
 }
 
+TEST_F(AlterConfigs, Failback_StartsOnlyWhileItsOwnBlockLasts) {
+  const auto start = [&] {
+    return alter(request(kBroker, "",
+                         {{"tributary.mirror.t", kSet, R"({"state":"returning","block":"eu@1"})"},
+                          {"tributary.failback.t", kDelete, std::nullopt}}));
+  };
+  EXPECT_EQ(start(), ErrorCode::kInvalidRequest);
+  ASSERT_EQ(alter(request(kBroker, "", {{"tributary.failback.t", kSet, "eu@2"}})), ErrorCode::kNone);
+  EXPECT_EQ(start(), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(configs(ResourceType::kBroker, ""), (ConfigMap{{"tributary.failback.t", "eu@2"}}));
+  ASSERT_EQ(alter(request(kBroker, "", {{"tributary.failback.t", kSet, "eu@1"}})), ErrorCode::kNone);
+  EXPECT_EQ(start(), ErrorCode::kNone);
+  EXPECT_FALSE(configs(ResourceType::kBroker, "").contains("tributary.failback.t"));
+}
+
 TEST_F(AlterConfigs, ValueThatWouldNotLetTheBrokerStart_IsRefused) {
   for (const char* name : {"tributary.archive.topics", "tributary.archive.hourly.topics"}) {
     EXPECT_EQ(alter(request(kBroker, "", {{name, kSet, "orders"}})), ErrorCode::kInvalidRequest);

@@ -191,6 +191,7 @@ class ConfigAlterer {
     if (type == ResourceType::kBroker) {
       if (brokers_ == Brokers::kOnlyThisOne) TRIBUTARY_TRY_API(check_with_files(next, touched, values_));
       TRIBUTARY_TRY_API(check_min_insync(name, present, next, touched));
+      if (name.empty()) TRIBUTARY_TRY_API(check_write_blocks(present, next, touched));
       if (name.empty()) records_.append(epochs_after_failback(image_, present, next));
     }
     for (const auto& [key, value] : next) {

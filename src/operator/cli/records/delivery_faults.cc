@@ -64,8 +64,9 @@ Result<std::string> DeliveryFaults::find_obstacle(std::string topic, int32_t par
     TRIBUTARY_ASSIGN(std::string fault, find_disk_fault(info.leader, topic, info.index));
     if (!fault.empty()) return fault;
   }
-  const auto block = read_config(cluster_, {ConfigResource::Type::kBroker, ""}, link::write_block_key(topic));
-  if (block.value_or("").empty()) return std::string();
+  const std::string block = link::write_block_key(topic);
+  auto settings = read_config_values(cluster_, {ConfigResource::Type::kBroker, ""}, {block});
+  if (!settings || (*settings)[block].empty()) return std::string();
   return std::string("a failback blocks writes to the topic; see 'tributary cluster health'");
 }
 

@@ -97,7 +97,7 @@ Status note_kept_versions(Session& session, const Versions& ours, const Versions
   session.report.warn_last(fmt::format(
       "{0} keeps version{1} {2} in this cluster, which the other cluster has deleted or never had. A kept "
       "version is the latest if the subject has no later one. To remove it, run 'tributary schema delete {0} "
-      "VERSION' after the promotion",
+      "VERSION' when the topic is no longer a mirror",
       ours.front().subject, kept.size() == 1 ? "" : "s", in_words(kept)));
   return {};
 }

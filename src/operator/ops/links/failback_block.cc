@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "common/wording.h"
+#include "tributary/base/json.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/link/write_block.h"
 
@@ -14,7 +16,32 @@ namespace {
 constexpr std::chrono::seconds kTimeToConfirm{15};
 constexpr std::chrono::seconds kTimeToUnblock{10};
 
+std::string how_to_unblock(const std::vector<std::string>& topics) {
+  return fmt::format("'tributary config unset --broker-defaults {}'",
+                     link::write_block_key(topics.size() == 1 ? topics.front() : "TOPIC"));
+}
+
+std::string losses_in_words(const std::vector<FailbackCut>& cuts) {
+  int64_t records = 0;
+  for (const FailbackCut& cut : cuts) {
+    if (!cut.records) return "an unknown number of records";
+    records += *cut.records + cut.aborted.value().records;
+  }
+  return number_of(records, "record");
+}
+
 }  // namespace
+
+void note_earlier_blocks(Session& session, const LinkStatus& link, const std::vector<std::string>& topics) {
+  std::vector<std::string> blocked;
+  std::ranges::copy_if(topics, std::back_inserter(blocked), [&](const std::string& topic) {
+    return std::ranges::count(link.blocked, topic, &reports::BlockedPartition::topic) > 0;
+  });
+  if (blocked.empty()) return;
+  session.report.warn(
+      fmt::format("an earlier failback still blocks writes to {}. If you do not want to fail back, run {}",
+                  in_words(blocked), how_to_unblock(blocked)));
+}
 
 FailbackBlock::FailbackBlock(Session& session, const LinkFailbackOptions& options,
                              std::vector<std::string> topics)
@@ -56,12 +83,26 @@ Status FailbackBlock::check_leaders() {
   return {};
 }
 
+// Returns false if that cannot be determined.
+bool FailbackBlock::has_ended() {
+  std::vector<std::string> keys(topics_.size());
+  std::ranges::transform(topics_, keys.begin(), link::write_block_key);
+  auto values = read_config_values(session_.cluster(), {ConfigResource::Type::kBroker, ""}, keys);
+  return values &&
+         std::ranges::any_of(keys, [&](const std::string& key) { return (*values)[key] != value_; });
+}
+
 Status FailbackBlock::confirm() {
   if (is_unconfirmed_) return {};
   const auto end = std::chrono::steady_clock::now() + kTimeToConfirm;
   Status checked = check_leaders();
   while (!checked && checked.error().code == Errc::kBusy && Cluster::pause(end)) checked = check_leaders();
   if (checked || checked.error().code == Errc::kCancelled) return checked;
+  if (has_ended())
+    return fail(Errc::kDenied,
+                fmt::format("another command has ended the block of writes, so this one has stopped. "
+                            "'tributary link describe {}' shows whether another failback has started",
+                            options_.name));
   const std::string risk = fmt::format("{}, so the failback could delete records that it has not counted",
                                        checked.error().message);
   if (options_.force) {
@@ -82,22 +123,26 @@ void FailbackBlock::cancel(const Error& cause) {
   Session side;
   side.open(session_.cluster().until(std::chrono::steady_clock::now() + kTimeToUnblock).options());
   if (!change_records(side, options_.name, changes(ConfigOperation::kDelete)).value_or(false))
-    warn_of_block();
+    session_.report.warn_last(fmt::format("writes to {} may still be blocked; to end that, run {}",
+                                          in_words(topics_), how_to_unblock(topics_)));
 }
 
 // A change that has timed out can still take effect, so the block stays after a failure.
-Result<bool> FailbackBlock::replace_with(std::vector<ConfigChange> mirrors) {
-  std::ranges::move(changes(ConfigOperation::kDelete), std::back_inserter(mirrors));
-  auto changed = change_records(session_, options_.name, mirrors);
-  if (!changed.value_or(false)) warn_of_block();
+Result<bool> FailbackBlock::replace_with(const std::vector<LinkReturn>& returns,
+                                         const std::vector<FailbackCut>& cuts) {
+  std::vector<ConfigChange> all = changes(ConfigOperation::kDelete);
+  for (const LinkReturn& offer : returns) {
+    Json record = read_json<Json>(offer.record.text);
+    record["block"] = value_;
+    all.push_back({ConfigOperation::kSet, mirror_key(offer.topic), json_text(record)});
+  }
+  auto changed = change_records(session_, options_.name, all);
+  if (changed.value_or(false)) return changed;
+  session_.report.warn_last(fmt::format(
+      "if 'tributary link describe {}' lists {} as mirrored, the failback has started and deletes "
+      "{}. Otherwise, writes may still be blocked: repeat the command, or run {}",
+      options_.name, in_words(topics_), losses_in_words(cuts), how_to_unblock(topics_)));
   return changed;
-}
-
-void FailbackBlock::warn_of_block() {
-  session_.report.warn_last(
-      fmt::format("writes to {} may still be blocked. Repeat the command, or cancel the failback with "
-                  "'tributary config unset --broker-defaults {}'",
-                  in_words(topics_), link::write_block_key(topics_.size() == 1 ? topics_.front() : "TOPIC")));
 }
 
 }  // namespace tributary::ops

@@ -4,6 +4,9 @@
 
 namespace tributary::ops {
 
+// Warns if the topics are blocked already, by a command that is still running or was killed.
+void note_earlier_blocks(Session& session, const LinkStatus& link, const std::vector<std::string>& topics);
+
 class FailbackBlock {
  public:
   FailbackBlock(Session& session, const LinkFailbackOptions& options, std::vector<std::string> topics);
@@ -15,13 +18,14 @@ class FailbackBlock {
   Status confirm();
   // Lets producers write again after `cause` has ended the failback.
   void cancel(const Error& cause);
-  // Writes the mirrors' records and ends the block, in one change. Returns like begin().
-  Result<bool> replace_with(std::vector<ConfigChange> mirrors);
+  // Writes the mirrors' records and ends the block, in one change. Returns like begin(). After a failure, it
+  // warns that the change may have taken effect.
+  Result<bool> replace_with(const std::vector<LinkReturn>& returns, const std::vector<FailbackCut>& cuts);
 
  private:
   std::vector<ConfigChange> changes(ConfigOperation operation) const;
   Status check_leaders();
-  void warn_of_block();
+  bool has_ended();
 
   Session& session_;
   const LinkFailbackOptions& options_;

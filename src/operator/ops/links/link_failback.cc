@@ -234,8 +234,9 @@ Status check_lossless(const std::vector<FailbackCut>& cuts) {
     if (records == 0) continue;
     return fail(
         Errc::kDenied,
-        fmt::format("{}-{} has {} that the other cluster lacks, so --lossless has changed nothing. To "
-                    "keep them, complete the failback and the promotion in that cluster first",
+        fmt::format("{}-{} has {} that the other cluster lacks, so --lossless has changed nothing. In "
+                    "the last step of a failback, complete the failback and the promotion in that cluster "
+                    "first. Otherwise, stop the producers, save the records, and omit --lossless",
                     cut.topic, cut.partition, number_of(records, "record")));
   }
   return {};
@@ -318,7 +319,6 @@ Status count_again(Session& session, const std::vector<LinkReturn>& returns, std
 
 Status prepare_clients(Session& session, const std::vector<FailbackCut>& cuts,
                        const LinkFailbackOptions& options) {
-  note_open_transactions(session, cuts);
   note_compacted_topics(session, cuts);
   TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
   return fence_open_transactions(session, cuts, options);
@@ -345,11 +345,7 @@ Result<bool> start_failback(Session& session, const std::vector<LinkReturn>& ret
     block.cancel(ready.error());
     return tl::unexpected(ready.error());
   }
-  std::vector<ConfigChange> mirrors;
-  mirrors.reserve(returns.size());
-  for (const LinkReturn& offer : returns)
-    mirrors.push_back({ConfigOperation::kSet, mirror_key(offer.topic), offer.record.text});
-  return block.replace_with(std::move(mirrors));
+  return block.replace_with(returns, cuts);
 }
 
 void note_side_effects(Session& session, const LinkStatus& link, const std::vector<LinkReturn>& returns,
@@ -385,11 +381,13 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
                                                               const LinkFailbackOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link_with_trims(session, options.name));
   TRIBUTARY_ASSIGN(const auto returns, choose(session, link, options));
+  note_earlier_blocks(session, link, topics_of(returns));
   TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
   for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
   TRIBUTARY_TRY(count_all_losses(session, cuts, {}, options));
   if (options.lossless) TRIBUTARY_TRY(check_lossless(cuts));
   if (options.dry_run) {
+    note_open_transactions(session, cuts);
     TRIBUTARY_TRY(prepare_clients(session, cuts, options));
   } else {
     TRIBUTARY_ASSIGN(const bool started, start_failback(session, returns, cuts, options));

@@ -32,6 +32,15 @@ os::Process& begin_failback(const Operator& eu, const char* options) {
   return command;
 }
 
+// Returns when the leader rejects writes.
+os::Process& block_writes(const Site& site, const Operator& eu, int leader) {
+  os::Process& command = begin_failback(eu, "");
+  while (command.runs() && write(site, leader, 2) == ErrorCode::kNone) {
+  }
+  EXPECT(command.runs());
+  return command;
+}
+
 void failback_counts_the_records_of_a_running_producer(Site& site) {
   Platform platform(site);
   fail_over(site, platform);
@@ -87,22 +96,33 @@ void killed_failback_is_reported_and_can_be_ended(Site& site) {
   const Operator eu = platform.at("eu");
   const int leader = eu.partition("orders").leader;
   const auto kill_a_failback = [&] {
-    os::Process& command = begin_failback(eu, "");
-    while (command.runs() && write(site, leader, 2) == ErrorCode::kNone) {
-    }
-    EXPECT(command.runs());
-    os::kill(command);
+    os::kill(block_writes(site, eu, leader));
     EXPECT(write(site, leader, 2) == ErrorCode::kNotEnoughReplicas);
     EVENTUALLY(has(eu.attempt("cluster health").output, "tributary.failback.orders"));
   };
   kill_a_failback();
   EXPECT(says(eu.feed("late\n").attempt("produce orders --delivery-timeout 2s"), 1, {"failback"}));
+  EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {"an earlier failback still blocks"}));
   eu.tool("config unset --broker-defaults tributary.failback.orders");
   EVENTUALLY(write(site, leader, 2) == ErrorCode::kNone);
   kill_a_failback();
   eu.tool("link failback central");
   eu.expect_records("orders", Range{0, 2});
   eu.wait_until_healthy();
+}
+
+void suspended_failback_stops_if_its_block_has_ended(Site& site) {
+  Platform platform(site);
+  fail_over(site, platform);
+  const Operator eu = platform.at("eu");
+  os::Process& command = block_writes(site, eu, eu.partition("orders").leader);
+  os::pause(command);
+  eu.tool("config unset --broker-defaults tributary.failback.orders");
+  eu.produce("orders", Range{3, 4});
+  os::resume(command);
+  EXPECT(says(outcome_of(command), 1, {"another command has ended the block"}));
+  eu.produce("orders", Range{4, 5});
+  EXPECT(is_in(std::string("3"), eu.read("orders")));
 }
 
 void block_needs_the_right_to_change_links(Site& site) {
@@ -124,6 +144,7 @@ const Subject kSubject("late-writes", {SCENARIO(failback_counts_the_records_of_a
                                        SCENARIO(lossless_failback_keeps_a_record_after_its_first_check),
                                        SCENARIO(failback_waits_for_an_uncommitted_record),
                                        SCENARIO(killed_failback_is_reported_and_can_be_ended),
+                                       SCENARIO(suspended_failback_stops_if_its_block_has_ended),
                                        SCENARIO(block_needs_the_right_to_change_links)});
 
 }  // namespace
