@@ -198,6 +198,13 @@ void stray_mirror_prevents_a_failback(Site& site) {
   EVENTUALLY(says(eu.attempt("link failback central --topic orders"), 2, {way_out}));
   eu.tool("topic delete eu.orders");
   eu.tool("{}", way_out);
+  // A write that the link had begun can bring the mirror's record back. The failback must then say so.
+  os::sleep(5 * kSecond);
+  if (has(eu.attempt("link failback central --topic orders --dry-run").errors, way_out)) {
+    eu.tool("topic delete eu.orders");
+    os::sleep(5 * kSecond);
+    eu.tool("{}", way_out);
+  }
   EVENTUALLY(eu.attempt("link failback central --topic orders"));
 }
 
