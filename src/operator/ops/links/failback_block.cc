@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/wording.h"
+#include "links/failback_risk.h"
 #include "tributary/base/json.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/link/write_block.h"
@@ -105,16 +106,8 @@ Status FailbackBlock::confirm() {
                             options_.name));
   const std::string risk = fmt::format("{}, so the failback could delete records that it has not counted",
                                        checked.error().message);
-  if (options_.force) {
-    is_unconfirmed_ = true;
-    session_.report.warn_last(risk);
-    return {};
-  }
-  session_.report.offer_force();
-  return fail(Errc::kDenied,
-              fmt::format("{}. No topic was changed. Check 'tributary cluster health' and "
-                          "repeat the command, or use --force if you have stopped the producers",
-                          risk));
+  is_unconfirmed_ = true;
+  return require_force(session_, options_, risk, "Check 'tributary cluster health' and repeat the command");
 }
 
 // A signal may have left a request on the session's connections.

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "links/failback_risk.h"
 #include "transactions/transactions.h"
 #include "tributary/base/text.h"
 
@@ -50,15 +51,7 @@ Status fence_open_transactions(Session& session, const std::vector<FailbackCut>&
   const std::string risk = fmt::format(
       "cannot abort the open transactions, so a producer could commit one whose records are lost: {}",
       fenced.error().message);
-  if (options.force || options.dry_run) {
-    session.report.warn_last(risk);
-    return {};
-  }
-  session.report.offer_force();
-  return fail(Errc::kDenied,
-              fmt::format("{}. No topic was changed. Repeat the command, or use --force if you "
-                          "have stopped the producers",
-                          risk));
+  return require_force(session, options, risk, "Repeat the command");
 }
 
 }  // namespace tributary::ops
