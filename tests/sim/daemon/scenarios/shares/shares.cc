@@ -246,6 +246,20 @@ void dead_letter_topic_is_missing(Site& site) {
   EVENTUALLY(next.start() == 10 && !letters_are_blocked(site));
 }
 
+void dead_letters_wait_for_a_failback(Site& site) {
+  start(site);
+  create_jobs(site, kLetters);
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  site.tool("config set --broker-defaults tributary.failback.dlq.jobs=central");
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.reject(0, 2) && worker.accept(3, 9));
+  EVENTUALLY(letters_are_blocked(site, "a failback blocks writes"));
+  EXPECT(site.read("dlq.jobs").empty() && worker.start() == 0);
+  site.tool("config unset --broker-defaults tributary.failback.dlq.jobs");
+  site.expect_records("dlq.jobs", Range{0, 3});
+  EVENTUALLY(worker.start() == 10);
+}
+
 // Broker 5 has the records, but has not heard that they are committed. It cannot commit them alone.
 void dead_letters_wait_for_the_high_watermark(Site& site) {
   start(site, 3);
@@ -671,6 +685,7 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(min_bytes),
                                   SCENARIO(cold_reads_are_not_all_kept),
                                   SCENARIO(dead_letter_topic_is_missing),
+                                  SCENARIO(dead_letters_wait_for_a_failback),
                                   SCENARIO(dead_letters_wait_for_the_high_watermark),
                                   SCENARIO(dead_letter_topic_is_forbidden),
                                   SCENARIO(dead_letter_is_too_large),
