@@ -14,6 +14,14 @@ void append(std::vector<uint8_t>& out, const std::vector<uint8_t>& bytes) {
   out.insert(out.end(), bytes.begin(), bytes.end());
 }
 
+// A failback deletes only the records that it has counted. Its block ends when the topic becomes a mirror,
+// which the partition may learn before the link stops the flow.
+Status write_unless_closed(replica::Partition& partition, MutableBytes batches) {
+  if (partition.is_blocked) return fail(Errc::kBusy, "a failback blocks writes to the topic");
+  if (partition.is_mirror) return fail(Errc::kBusy, "the topic has become a mirror");
+  return partition.append_copies(batches);
+}
+
 }  // namespace
 
 GatherPartition::GatherPartition(replica::Partition& partition, std::string cluster_id, GatherTools& tools,
@@ -117,7 +125,7 @@ Status GatherPartition::flush(TimestampMs now) {
   const Offset begin = log.next_offset();
   count_kept(pairs);
   assemble(pairs, begin, now);
-  const Status stored = home_.partition.append_copies(tools_.batches);
+  const Status stored = write_unless_closed(home_.partition, tools_.batches);
   // A failed write may have stored a part of the batches, up to the end of a segment.
   Offset here = begin + 1;
   for (const GatherStage::Pair& pair : pairs) {

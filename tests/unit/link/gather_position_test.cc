@@ -122,6 +122,22 @@ TEST_F(GatherPositionTest, FailedWrite_TakesSourcesBack) {
   EXPECT_THAT(keys(), ElementsAre("a", "b"));
 }
 
+TEST_F(GatherPositionTest, DuringAFailback_NothingIsWrittenAndNothingIsSkipped) {
+  Source source;
+  GatherSource& target = add();
+  for (bool* closed : {&partition_->is_blocked, &partition_->is_mirror}) {
+    const Offset end = log().end_offset();
+    source.append(batch_of("a"));
+    fetch(source, target);
+    *closed = true;
+    EXPECT_FALSE(gather_->flush(now_));
+    EXPECT_EQ(log().end_offset(), end);
+    *closed = false;
+    catch_up(source, target);
+  }
+  EXPECT_THAT(keys(), ElementsAre("a", "a"));
+}
+
 TEST_F(GatherPositionTest, NothingKept_IsWrittenDownNowAndThen) {
   Source source;
   GatherSource& target = add("bids", capitals());

@@ -125,6 +125,29 @@ void suspended_failback_stops_if_its_block_has_ended(Site& site) {
   EXPECT(is_in(std::string("3"), eu.read("orders")));
 }
 
+void aggregation_flow_waits_while_its_topic_is_blocked(Site& site) {
+  Platform platform(site);
+  fail_over(site, platform);
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  centre.tool("topic create more --partitions 1");
+  eu.tool("link create more --source {} --topic more --mode gather --into orders", site.address(4));
+  centre.produce("more", Range{3, 4});
+  EVENTUALLY(is_in(std::string("3"), eu.read("orders")));
+  os::kill(block_writes(site, eu, eu.partition("orders").leader));
+  centre.produce("more", Range{4, 5});
+  EVENTUALLY(has(eu.attempt("link describe more").output, "a failback blocks writes"));
+  EXPECT(!is_in(std::string("4"), eu.read("orders")));
+  eu.tool("config unset --broker-defaults tributary.failback.orders");
+  EVENTUALLY(is_in(std::string("4"), eu.read("orders")));
+
+  // The failback deletes both records with their positions, so the flow copies them again.
+  eu.tool("link failback central");
+  eu.expect_records("orders", Range{0, 2});
+  centre.produce("more", Range{5, 6});
+  EVENTUALLY(eu.attempt("link promote central"));
+  EVENTUALLY(eu.read("orders") == Words({"0", "1", "3", "4", "5"}));
+}
+
 void block_needs_the_right_to_change_links(Site& site) {
   Platform platform(site);
   platform.use_acls();
@@ -145,6 +168,7 @@ const Subject kSubject("late-writes", {SCENARIO(failback_counts_the_records_of_a
                                        SCENARIO(failback_waits_for_an_uncommitted_record),
                                        SCENARIO(killed_failback_is_reported_and_can_be_ended),
                                        SCENARIO(suspended_failback_stops_if_its_block_has_ended),
+                                       SCENARIO(aggregation_flow_waits_while_its_topic_is_blocked),
                                        SCENARIO(block_needs_the_right_to_change_links)});
 
 }  // namespace
