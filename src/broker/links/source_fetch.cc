@@ -124,7 +124,9 @@ std::optional<int64_t> SourceFetch::complete_until(const link::Feed& feed, Offse
 
 void SourceFetch::set_back(const link::Feed& feed, const std::string& why) {
   const Key key = key_of(feed);
-  copies_.at(key).note_fault(why, now_ms());
+  Copy& copy = copies_.at(key);
+  copy.note_fault(why, now_ms());
+  copy.lag.note_position(copy.target->next());
   back_off(key);
 }
 
@@ -230,7 +232,7 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
 
 void SourceFetch::resume(const Key& key, Partition& partition, const FetchAction& action) {
   Copy& copy = copies_.at(key);
-  copy.lag.note_progress(copy.target->next());
+  copy.lag.note_position(copy.target->next());
   if (copy.gathering != nullptr) copy.gathering->flush_soon();
   if (action.kind == Kind::kFetch || action.kind == Kind::kDone) return finish(key, {});
   if (action.kind == Kind::kBackOff) return finish(key, fail(Errc::kBusy, action.why));

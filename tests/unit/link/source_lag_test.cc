@@ -21,6 +21,17 @@ TEST(SourceLag, Refused_CountsUntilTheSourceAnswers) {
   EXPECT_EQ(lag.milliseconds(9'500), 0);
 }
 
+TEST(SourceLag, FailedWrites_CountUntilOneSucceeds) {
+  SourceLag lag;
+  for (const int64_t now : {1'000, 2'000, 3'000}) {
+    lag.note(100, 100, now);
+    lag.note_position(90);
+  }
+  EXPECT_EQ(lag.milliseconds(4'000), 3'000);
+  lag.note(100, 100, 4'000);
+  EXPECT_EQ(lag.milliseconds(4'000), 0);
+}
+
 TEST(SourceLag, Behind_CountsFromTheFirstEndNotReached) {
   SourceLag lag;
   lag.note(100, 50, 1'000);
