@@ -28,6 +28,12 @@ Result<TopicInfo> find_topic(Session& session, const std::string& name);
 // believed.
 Result<Metadata> confirmed_metadata(Cluster& cluster, const std::vector<std::string>& names);
 
+// In Cluster::metadata(), a topic that the principal may not describe looks like one without partitions.
+// Commands that draw conclusions from the partitions use these, which fail with kDenied instead.
+Result<Metadata> visible_topics(Cluster& cluster, const std::vector<std::string>& names);
+// Also fails, with kBusy, unless the broker has described every topic.
+Result<Metadata> existing_topics(Cluster& cluster, const std::vector<std::string>& names);
+
 struct ListedOffset {
   wire::ErrorCode error{};
   Offset offset = -1;      // -1: there is no record that late

@@ -111,6 +111,7 @@ Result<std::vector<std::string>> Cluster::names_in_rules(security::AclResourceTy
   TRIBUTARY_ASSIGN(const bool has_rules, serves(wire::ApiKey::kDescribeAcls));
   if (!has_rules) return {};
   const bool of_topics = type == security::AclResourceType::kTopic;
+  const bool of_groups = type == security::AclResourceType::kGroup;
   wire::DescribeAclsRequest request;
   request.resource_type_filter = static_cast<int8_t>(type);
   request.pattern_type_filter = static_cast<int8_t>(security::AclPattern::kAny);
@@ -124,7 +125,9 @@ Result<std::vector<std::string>> Cluster::names_in_rules(security::AclResourceTy
         Errc::kDenied,
         describe(rules->error_code,
                  fmt::format("cannot check all {}, because this principal lacks DESCRIBE on the cluster",
-                             of_topics ? "topics" : "transactional IDs")));
+                             of_topics   ? "topics"
+                             : of_groups ? "groups"
+                                         : "transactional IDs")));
   std::set<std::string> names{"*"};
   for (const auto& resource : rules->resources) {
     if (!of_topics || !resource.resource_name.starts_with('@'))

@@ -34,7 +34,7 @@ Result<bool> read_gathered_ends(Cluster& cluster, const BatchRange& range, Gathe
 // Looks back from the end of each partition, in growing steps.
 Result<GatheredEnds> find_gathered_ends(Cluster& cluster, const std::string& name) {
   constexpr Offset kFirstStep = 1'000;
-  TRIBUTARY_ASSIGN(const Metadata topic, cluster.metadata(std::vector{name}));
+  TRIBUTARY_ASSIGN(const Metadata topic, visible_topics(cluster, {name}));
   TRIBUTARY_ASSIGN(OffsetList starts, list_offsets(cluster, topic, kEarliest));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(cluster, topic, kLatest));
   GatheredEnds found;

@@ -118,7 +118,7 @@ Result<bool> read_logs_of(Session& session, const OffsetLogs& logs, const Offset
     }
   }
   if (!logs.with_own_log) return true;
-  TRIBUTARY_ASSIGN(const Metadata own, session.cluster().metadata(std::vector{name}));
+  TRIBUTARY_ASSIGN(const Metadata own, visible_topics(session.cluster(), {name}));
   const TopicInfo* topic = own.find(name);
   if (topic == nullptr || topic->error != wire::ErrorCode::kNone) return true;
   if (topic->id.to_string() != last_id) kind.begin_log(read, INT64_MAX);

@@ -73,6 +73,8 @@ Status read_once(Cluster& cluster, BatchRange& range, const BatchVisitor& visit)
   if (std::exchange(range.from, next) < next || next >= range.until) return {};
   // A response is empty while the broker loads records from the archive.
   if (!is_error) return fail(Errc::kIo, "no records were received before the timeout");
+  if (data.error_code == wire::ErrorCode::kTopicAuthorizationFailed)
+    return fail(Errc::kDenied, describe(data.error_code, ""));
   const auto notes = wire::find_archive_notes(data.unknown_tags).value_or(wire::ArchiveNotes{});
   return fail(notes.is_damaged ? Errc::kCorruption : Errc::kIo, describe(data.error_code, notes.fault));
 }

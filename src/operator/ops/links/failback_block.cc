@@ -10,6 +10,7 @@
 #include "tributary/base/json.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/link/write_block.h"
+#include "tributary/ops/topics.h"
 
 namespace tributary::ops {
 namespace {
@@ -69,7 +70,7 @@ Result<bool> FailbackBlock::begin() {
 }
 
 Status FailbackBlock::check_leaders() {
-  TRIBUTARY_ASSIGN(const Metadata metadata, session_.cluster().metadata(topics_));
+  TRIBUTARY_ASSIGN(const Metadata metadata, existing_topics(session_.cluster(), topics_));
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session_, options_.name));
   std::set<PartitionId> blocked;
   for (const reports::BlockedPartition& one : link.blocked)

@@ -7,6 +7,7 @@
 #include "links/failback_risk.h"
 #include "transactions/transactions.h"
 #include "tributary/base/text.h"
+#include "tributary/ops/topics.h"
 
 namespace tributary::ops {
 namespace {
@@ -14,7 +15,7 @@ namespace {
 // Hanging transactions are left out, because nobody can commit them.
 Result<std::set<std::string>> ongoing_ids(Session& session, const std::set<std::string>& topics) {
   TRIBUTARY_ASSIGN(const Metadata metadata,
-                   session.cluster().metadata(std::vector(topics.begin(), topics.end())));
+                   existing_topics(session.cluster(), std::vector(topics.begin(), topics.end())));
   TRIBUTARY_ASSIGN(const auto transactions, judge_transactions(session, metadata));
   if (session.report.failed()) return fail(Errc::kBusy, session.report.remarks().front().text);
   std::set<std::string> ids;

@@ -10,6 +10,7 @@
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/link/gathered_topics.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/ops/groups.h"
 
@@ -160,6 +161,30 @@ void note_uncopied_groups(Session& session, const LinkStatus& link, const std::v
         fmt::format("link {} copies no consumer group offsets; a group that moves to this cluster starts "
                     "according to its auto.offset.reset",
                     link.name));
+  }
+}
+
+void note_repeated_aggregation(Session& session, const std::set<std::string>& topics) {
+  if (topics.empty()) return;
+  Session side;
+  side.open(session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(10)).options());
+  std::optional<Error> unreached;  // every broker has all definitions
+  const auto links = read_links(side, &unreached);
+  if (!links)
+    return session.report.warn_last(
+        "cannot determine whether an aggregation flow copies the deleted records again: " +
+        links.error().message);
+  link::GatheredTopics gathered;
+  for (const LinkStatus& one : *links) {
+    if (const auto definition = link::parse_link(one.name, json_text(one.definition)))
+      gathered.add(*definition);
+  }
+  for (const std::string& topic : topics) {
+    if (gathered.contains(topic))
+      session.report.warn_last(fmt::format(
+          "an aggregation flow writes into {}, and copies its deleted records again after the promotion. "
+          "Consumers and other aggregation flows that have already read them get them twice",
+          topic));
   }
 }
 

@@ -7,21 +7,17 @@
 #include "links/diverged_subjects.h"
 #include "links/failback_block.h"
 #include "links/failback_fencing.h"
+#include "links/failback_groups.h"
 #include "links/failback_losses.h"
 #include "links/link_effects.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/ops/configs.h"
-#include "tributary/ops/groups.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
 #include "tributary/ops/topics.h"
 
 namespace tributary::ops {
 namespace {
-
-constexpr std::string_view kStopConsumers =
-    "Stop its consumers, and repeat the command. A consumer that was killed remains a member until its "
-    "session times out";
 
 // A link that has not reached its source knows nothing of the topics there.
 std::string doubt_about(const LinkStatus& link) {
@@ -171,7 +167,7 @@ std::vector<std::string> topics_of(const std::vector<LinkReturn>& returns) {
 }
 
 Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
-  TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(topics_of(returns)));
+  TRIBUTARY_ASSIGN(const Metadata metadata, existing_topics(session.cluster(), topics_of(returns)));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
   TRIBUTARY_ASSIGN(const OffsetList stable_ends,
                    list_offsets(session.cluster(), metadata, kLatest, Isolation::kReadCommitted));
@@ -182,7 +178,7 @@ Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<Lin
     if (common.empty())
       return fail(Errc::kCorruption, fmt::format("a broker returned a malformed report on {}", offer.topic));
     const TopicInfo* topic = metadata.find(offer.topic);
-    for (size_t i = 0; topic != nullptr && i < topic->partitions.size(); ++i) {
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const PartitionInfo& partition = topic->partitions[i];
       TRIBUTARY_ASSIGN(const Offset until, offset_in(ends, {offer.topic, partition.index}, "end"));
       TRIBUTARY_ASSIGN(const Offset start, offset_in(starts, {offer.topic, partition.index}, "start"));
@@ -254,46 +250,6 @@ void note_open_transactions(Session& session, const std::vector<FailbackCut>& cu
   }
 }
 
-// Other records will get the offsets that are cut, and a group that has committed one of them would skip
-// these. A share group may have acknowledged them although its start offset is lower.
-Status take_back_offsets(Session& session, const std::vector<FailbackCut>& cuts, bool dry_run) {
-  TRIBUTARY_ASSIGN(const auto groups, list_groups(session, {}));
-  for (const ListedGroup& group : groups) {
-    const OffsetKind kind = offset_kind_of(group.type);
-    const bool is_share = kind == OffsetKind::kShareStart;
-    TRIBUTARY_ASSIGN(const CommittedOffsets committed,
-                     committed_offsets(session.cluster(), group.name, kind));
-    std::map<PartitionId, Offset> lower;
-    for (const FailbackCut& cut : cuts) {
-      const auto offset = committed.find({cut.topic, cut.partition});
-      if (offset == committed.end()) continue;
-      if (offset->second.offset > cut.common || (is_share && cut.end > cut.common))
-        lower[offset->first] = std::min(offset->second.offset, cut.common);
-    }
-    if (lower.empty()) continue;
-    if (dry_run && !group.state.empty() && group.state != "Empty")
-      session.report.warn_last(fmt::format("group {} has members, so the failback cannot rewind it yet. {}",
-                                           group.name, kStopConsumers));
-    PartitionErrors codes;
-    if (!dry_run) {
-      TRIBUTARY_ASSIGN(codes, commit_offsets(session.cluster(), group.name, kind, lower));
-    }
-    for (const auto& [id, offset] : lower) {
-      if (codes[id] != wire::ErrorCode::kNone)
-        return fail(Errc::kDenied,
-                    fmt::format("group {} {} read records of {}-{} that the failback deletes, and cannot be "
-                                "rewound to offset {}: {}. {}",
-                                group.name, is_share ? "may have" : "has", id.first, id.second, offset,
-                                wire::error_name(codes[id]), kStopConsumers));
-      session.report.note(fmt::format("group {} {} to offset {} of {}-{}", group.name,
-                                      dry_run ? "would be rewound" : "is rewound", offset, id.first,
-                                      id.second));
-    }
-  }
-  return session.report.failed() ? fail(Errc::kBusy, "not all groups could be listed; repeat the command")
-                                 : Status{};
-}
-
 void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cuts) {
   std::set<std::string> topics;
   for (const FailbackCut& cut : cuts)
@@ -317,22 +273,17 @@ Status count_again(Session& session, const std::vector<LinkReturn>& returns, std
   return options.lossless ? check_lossless(cuts) : Status{};
 }
 
-Status prepare_clients(Session& session, const std::vector<FailbackCut>& cuts,
-                       const LinkFailbackOptions& options) {
-  note_compacted_topics(session, cuts);
-  TRIBUTARY_TRY(take_back_offsets(session, cuts, options.dry_run));
-  return fence_open_transactions(session, cuts, options);
-}
-
 // A transaction can still commit until it is fenced. The second confirmation is for a block that somebody
 // else has ended.
 Status prepare_while_blocked(Session& session, FailbackBlock& block, const std::vector<LinkReturn>& returns,
                              std::vector<FailbackCut>& cuts, const LinkFailbackOptions& options) {
   TRIBUTARY_TRY(block.confirm());
   TRIBUTARY_TRY(count_again(session, returns, cuts, options));
-  TRIBUTARY_TRY(prepare_clients(session, cuts, options));
+  note_compacted_topics(session, cuts);
+  TRIBUTARY_TRY(fence_open_transactions(session, cuts, options));
   if (std::ranges::any_of(cuts, [](const FailbackCut& cut) { return cut.stable < cut.end; }))
     TRIBUTARY_TRY(count_again(session, returns, cuts, options));
+  TRIBUTARY_TRY(rewind_groups(session, cuts));
   return block.confirm();
 }
 
@@ -350,7 +301,12 @@ Result<bool> start_failback(Session& session, const std::vector<LinkReturn>& ret
 
 void note_side_effects(Session& session, const LinkStatus& link, const std::vector<LinkReturn>& returns,
                        const std::vector<FailbackCut>& cuts) {
-  for (const FailbackCut& cut : cuts) note_aborted_records(session, cut);
+  std::set<std::string> shortened;
+  for (const FailbackCut& cut : cuts) {
+    note_aborted_records(session, cut);
+    if (cut.end > cut.common && cut.records != 0) shortened.insert(cut.topic);
+  }
+  note_repeated_aggregation(session, shortened);
   note_uncopied_groups(session, link, topics_of(returns));
   SourceTopics sources;
   for (const LinkReturn& offer : returns)
@@ -386,9 +342,11 @@ Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
   for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
   TRIBUTARY_TRY(count_all_losses(session, cuts, {}, options));
   if (options.lossless) TRIBUTARY_TRY(check_lossless(cuts));
+  TRIBUTARY_TRY(check_groups(session, cuts, options));
   if (options.dry_run) {
     note_open_transactions(session, cuts);
-    TRIBUTARY_TRY(prepare_clients(session, cuts, options));
+    note_compacted_topics(session, cuts);
+    TRIBUTARY_TRY(fence_open_transactions(session, cuts, options));
   } else {
     TRIBUTARY_ASSIGN(const bool started, start_failback(session, returns, cuts, options));
     if (!started) return std::nullopt;

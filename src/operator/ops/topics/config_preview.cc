@@ -335,7 +335,7 @@ void note_lost_records(Session& session, const std::vector<ConfigResource>& reso
                    broker_of(resource));
   }
   if (!topics.empty())
-    note_losses_of(session, session.cluster().metadata(topics), changes, kOfTopic, std::nullopt);
+    note_losses_of(session, visible_topics(session.cluster(), topics), changes, kOfTopic, std::nullopt);
 }
 
 }  // namespace tributary::ops

@@ -160,6 +160,27 @@ Result<Metadata> confirmed_metadata(Cluster& cluster, const std::vector<std::str
   }
 }
 
+Result<Metadata> visible_topics(Cluster& cluster, const std::vector<std::string>& names) {
+  TRIBUTARY_ASSIGN(Metadata found, cluster.metadata(names));
+  for (const TopicInfo& topic : found.topics) {
+    if (topic.error == wire::ErrorCode::kTopicAuthorizationFailed)
+      return fail(Errc::kDenied, fmt::format("{}: {}", topic.name,
+                                             describe(topic.error, "this principal lacks DESCRIBE on it")));
+  }
+  return found;
+}
+
+Result<Metadata> existing_topics(Cluster& cluster, const std::vector<std::string>& names) {
+  TRIBUTARY_ASSIGN(Metadata found, visible_topics(cluster, names));
+  for (const std::string& name : names) {
+    const TopicInfo* topic = found.find(name);
+    const wire::ErrorCode code = topic != nullptr ? topic->error : wire::ErrorCode::kUnknownTopicOrPartition;
+    if (code != wire::ErrorCode::kNone)
+      return fail(Errc::kBusy, fmt::format("{}: {}", name, describe(code, "")));
+  }
+  return found;
+}
+
 Result<OffsetList> list_offsets(Cluster& cluster, const Metadata& topics, TimestampMs timestamp,
                                 Isolation isolation, Reach reach) {
   constexpr int kRounds = 5;

@@ -136,12 +136,13 @@ void aggregation_flow_waits_while_its_topic_is_blocked(Site& site) {
   os::kill(block_writes(site, eu, eu.partition("orders").leader));
   centre.produce("more", Range{4, 5});
   EVENTUALLY(has(eu.attempt("link describe more").output, "a failback blocks writes"));
+  EVENTUALLY(eu.json("link describe more").at("lag_seconds") > 5);
   EXPECT(!is_in(std::string("4"), eu.read("orders")));
   eu.tool("config unset --broker-defaults tributary.failback.orders");
   EVENTUALLY(is_in(std::string("4"), eu.read("orders")));
 
   // The failback deletes both records with their positions, so the flow copies them again.
-  eu.tool("link failback central");
+  EXPECT(says(eu.attempt("link failback central"), 0, {"an aggregation flow writes into orders"}));
   eu.expect_records("orders", Range{0, 2});
   centre.produce("more", Range{5, 6});
   EVENTUALLY(eu.attempt("link promote central"));

@@ -88,7 +88,7 @@ void failback_may_not_read_the_records(Site& site) {
   fail_over(site, platform);
   eu.tool("acl add User:ANONYMOUS -o all -t orders --force");
   eu.tool("acl add User:ANONYMOUS -o read -t orders --deny --force");
-  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 3, {"cannot be read"}));
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 1, {"cannot be read"}));
   EXPECT(says(eu.attempt("link failback central"), 0, {"cannot determine which records"}));
 }
 

@@ -475,6 +475,7 @@ void failback_reports_subjects_that_it_may_not_compare(Site& site) {
   EVENTUALLY(says(region.attempt("link failback central --dry-run"), 0, {"may not list all subjects"}));
   region.tool("acl remove {}", hidden);
   EVENTUALLY(!has(region.attempt("link failback central --dry-run").errors, "cannot determine"));
+  region.tool("acl add User:ANONYMOUS -o describe -t orders --force");
   region.tool(
       "acl add User:ANONYMOUS -o read -o write -t @schema: -t orders -t eu.orders --prefix --deny --force");
   EVENTUALLY(says(region.attempt("link failback central --dry-run"), 0, {"cannot determine whether both"}));

@@ -1,0 +1,87 @@
+// A failback that cannot see or rewind everything must refuse, and must leave records and offsets unchanged.
+#include "scenarios/platform.h"
+
+namespace tributary::sim::daemon::refused_failbacks {
+namespace {
+
+// The region has two records more than the promoted copy, and its group `audit` has read them.
+Operator fail_over_with_loss(Site& site, Platform& platform) {
+  platform.use_acls();
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.produce("orders", Range{0, 2});
+  EVENTUALLY(centre.attempt("topic describe eu.orders"));
+  centre.expect_records("eu.orders", Range{0, 2});
+  centre.tool("link failover eu");
+  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
+  EVENTUALLY(eu.attempt("link failback central --dry-run"));
+  eu.produce("orders", Range{2, 4});
+  eu.tool("group seek audit --topics orders --to end");
+  return eu;
+}
+
+void expect_no_change(const Operator& eu) {
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"group audit would be rewound"}));
+  eu.produce("orders", Range{4, 5});
+  eu.expect_records("orders", Range{0, 5});
+}
+
+void topic_is_hidden(Site& site) {
+  Platform platform(site);
+  const Operator eu = fail_over_with_loss(site, platform);
+  eu.tool("acl add User:ANONYMOUS -o alter_configs --topic orders --force");
+  os::sleep(kSecond);  // until all brokers have the ACL
+  for (const char* options : {"--dry-run", "--lossless", "--topic orders", "--force"})
+    EXPECT(says(eu.attempt("link failback central {}", options), 1, {"orders: TOPIC_AUTHORIZATION_FAILED"}));
+  EXPECT(says(eu.attempt("config set --topic orders retention.ms=1 --dry-run"), 0, {"cannot determine"}));
+  eu.tool("acl add User:ANONYMOUS -o all --topic orders --force");
+  expect_no_change(eu);
+}
+
+void topic_is_unreadable(Site& site) {
+  Platform platform(site);
+  const Operator eu = fail_over_with_loss(site, platform);
+  eu.tool("acl add User:ANONYMOUS -o describe --topic orders --force");
+  os::sleep(kSecond);
+  EXPECT(says(eu.attempt("link failback central --lossless"), 1, {"READ on the topic"}));
+  eu.tool("acl add User:ANONYMOUS -o all --topic orders --force");
+  expect_no_change(eu);
+}
+
+// Brokers list only the groups that a principal may describe, unless it may describe the cluster.
+void group_is_hidden(Site& site) {
+  Platform platform(site);
+  const Operator eu = fail_over_with_loss(site, platform);
+  eu.tool("acl add User:other -o read --group audit --force");
+  eu.tool("acl add User:ANONYMOUS -o all --cluster --force");
+  eu.tool("acl add User:ANONYMOUS -o describe --cluster --deny --force");
+  os::sleep(kSecond);
+  EXPECT(says(eu.attempt("link failback central"), 1, {"lacks DESCRIBE on the cluster"}));
+  eu.expect_records("orders", Range{0, 4});
+}
+
+void later_group_has_members(Site& site) {
+  Platform platform(site);
+  const Operator eu = fail_over_with_loss(site, platform);
+  os::Process& reader = eu.begin("consume orders --group billing -o start");
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"group billing has members"}));
+  EXPECT(says(eu.attempt("link failback central"), 1, {"Stop its consumers"}) && reader.runs());
+  expect_no_change(eu);
+}
+
+void later_group_is_read_only(Site& site) {
+  Platform platform(site);
+  const Operator eu = fail_over_with_loss(site, platform);
+  eu.tool("group seek billing --topics orders --to end");
+  eu.tool("acl add User:ANONYMOUS -o describe --group billing --force");
+  os::sleep(kSecond);
+  EXPECT(says(eu.attempt("link failback central"), 1, {"READ on the group"}));
+  expect_no_change(eu);
+}
+
+const Subject kSubject("refused-failbacks",
+                       {SCENARIO(topic_is_hidden), SCENARIO(topic_is_unreadable), SCENARIO(group_is_hidden),
+                        SCENARIO(later_group_has_members), SCENARIO(later_group_is_read_only)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::refused_failbacks
