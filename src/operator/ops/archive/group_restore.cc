@@ -239,6 +239,10 @@ void report_left_out(Session& session, const GroupRestoreOptions& options, const
     session.report.note(fmt::format(
         "{} offsets are unchanged, because their groups have already committed offsets in this cluster",
         left_out.committed));
+  // The list of all topics omits those that the principal may not describe.
+  const std::vector unknown(left_out.unknown_topics.begin(), left_out.unknown_topics.end());
+  const auto visible = unknown.empty() ? Metadata{} : visible_topics(session.cluster(), unknown);
+  if (!visible) return session.report.failure("not all offsets are restored", visible.error().message);
   const bool has_any = has_restored || left_out.committed > 0;
   const auto say = [&](const std::string& cause, const std::set<std::string>& topics) {
     if (topics.empty()) return;

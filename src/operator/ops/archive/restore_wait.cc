@@ -106,7 +106,7 @@ Status wait_until_restored(Session& session, std::span<const RestoreOrder> order
 }
 
 Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order) {
-  TRIBUTARY_ASSIGN(const Metadata topic, session.cluster().metadata(std::vector{order.into}));
+  TRIBUTARY_ASSIGN(const Metadata topic, visible_topics(session.cluster(), {order.into}));
   TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(session.cluster(), topic, kEarliest));
   TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), topic, kLatest));
   // Another recovery deletes this one's temporary topics when it finishes first.

@@ -41,6 +41,14 @@ Result<Target> positions_of_group(Cluster& cluster, const std::string& group) {
   return target;
 }
 
+// Brokers silently leave out the offsets of topics that the principal may not describe.
+void note_hidden_topics(Session& session) {
+  const auto all = session.cluster().whole_metadata();
+  if (!all && all.error().code == Errc::kDenied)
+    session.report.warn_last(
+        "offsets of topics that this principal may not describe are not moved, if there are any");
+}
+
 Result<Target> target_of(Session& session, const GroupSeekOptions& options) {
   const std::array given = {options.to_positions.has_value(),
                             !options.to_group.empty(),
@@ -228,6 +236,7 @@ Result<std::vector<MovedOffset>> group_seek(Session& session, const GroupSeekOpt
   TRIBUTARY_ASSIGN(const Spans spans,
                    list_spans(session.cluster(), topics, target.bound.value_or(OffsetBound{})));
   std::vector<MovedOffset> moves = plan(session, spans, target, committed);
+  if (options.topics.empty() && (!target.positions || !options.to_group.empty())) note_hidden_topics(session);
   if (!options.dry_run && !moves.empty())
     TRIBUTARY_TRY(commit(session.cluster(), options.group, group.kind, moves));
   for (const MovedOffset& move : moves) {

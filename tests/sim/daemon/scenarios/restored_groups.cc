@@ -74,6 +74,21 @@ void namesakes(Site& site) {
   EXPECT(offset_of(site, "both") == 90 && offset_of(site, "first") == 90 && offset_of(site, "second") == -1);
 }
 
+void hidden_topics(Site& site) {
+  site.settings.insert({{"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
+                        {"allow.everyone.if.no.acl.found", "true"}});
+  start_with_orders(site, "orders,__consumer_offsets", 1);
+  seek(site, "billing", 90);
+  wait_for_archive(site);
+  for (const char* topic : {"orders", "tributary.restored-offsets"}) {
+    site.tool("acl add User:other -o read --topic {} --force", topic);
+    EXPECT(says(site.attempt("group restore"), 1, {fmt::format("{}: TOPIC_AUTHORIZATION_FAILED", topic)}));
+  }
+  site.tool("topic create other");
+  site.tool("group seek billing --topics other --to end");
+  EXPECT(says(site.attempt("group seek billing --to start"), 0, {"may not describe are not moved"}));
+}
+
 void shorter_topic_with_new_records(Site& site) {
   start_with_orders(site, "orders,__consumer_offsets", 2);
   seek(site, "ahead", 190);
@@ -119,10 +134,10 @@ void two_losses(Site& site) {
   site.expect_records("orders", Range{0, 150});
 }
 
-const Subject kSubject("restored-groups",
-                       {SCENARIO(deleted_by_mistake), SCENARIO(offsets_that_are_not_archived),
-                        SCENARIO(namesakes), SCENARIO(shorter_topic_with_new_records),
-                        SCENARIO(consumers_that_ran_meanwhile), SCENARIO(two_losses)});
+const Subject kSubject("restored-groups", {SCENARIO(deleted_by_mistake),
+                                           SCENARIO(offsets_that_are_not_archived), SCENARIO(namesakes),
+                                           SCENARIO(hidden_topics), SCENARIO(shorter_topic_with_new_records),
+                                           SCENARIO(consumers_that_ran_meanwhile), SCENARIO(two_losses)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::restored_groups
