@@ -2047,7 +2047,7 @@ components:
       allOf: [{$ref: '#/components/schemas/MirrorChoice'}]
       type: object
       properties:
-        force: {type: boolean, description: "Continues even if the promoted copy was trimmed, open transactions cannot be aborted, or writes cannot be blocked."}
+        force: {type: boolean, description: "Continues even if the promoted copy was trimmed, open transactions cannot be aborted, writes cannot be blocked, or groups may skip records."}
         lossless: {type: boolean, description: Changes nothing if this cluster has open transactions or records that the other one lacks.}
     MirrorState:
       type: object

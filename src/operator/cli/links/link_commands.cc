@@ -120,7 +120,7 @@ void add_link_commands(CLI::App& program, Session& session) {
                 "Only show which records would be removed from this cluster");
   back.add_flag("--force", failback.force,
                 "Continue although records may have been trimmed from the promoted copy, open "
-                "transactions cannot be aborted, or writes cannot be blocked");
+                "transactions cannot be aborted, writes cannot be blocked, or groups may skip records");
   back.add_flag("--lossless", failback.lossless,
                 "Change nothing if this cluster has open transactions, or records that the other one lacks");
   CLI::App& again = *link.add_subcommand(

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 #include "links/failback_risk.h"
 #include "tributary/ops/groups.h"
+#include "tributary/wire/messages/offset_fetch.h"
 
 namespace tributary::ops {
 namespace {
@@ -40,9 +42,14 @@ Result<Rewind> plan_rewind(Cluster& cluster, const ListedGroup& group, const std
   return rewind;
 }
 
-Result<std::vector<Rewind>> plan_rewinds(Session& session, const std::vector<FailbackCut>& cuts) {
-  TRIBUTARY_ASSIGN(const auto groups, list_groups(session, {}));
+Result<std::vector<ListedGroup>> all_groups(Session& session) {
+  TRIBUTARY_ASSIGN(auto groups, list_groups(session, {}));
   if (session.report.failed()) return fail(Errc::kBusy, "not all groups could be listed; repeat the command");
+  return groups;
+}
+
+Result<std::vector<Rewind>> plan_rewinds(Session& session, const std::vector<FailbackCut>& cuts) {
+  TRIBUTARY_ASSIGN(const auto groups, all_groups(session));
   std::vector<Rewind> rewinds;
   for (const ListedGroup& group : groups) {
     TRIBUTARY_ASSIGN(Rewind rewind, plan_rewind(session.cluster(), group, cuts));
@@ -88,6 +95,80 @@ void undo(Session& session, std::span<const Rewind> done) {
   }
 }
 
+bool has_members(const ListedGroup& group) { return !group.state.empty() && group.state != "Empty"; }
+
+// These return why the group may still commit an offset of the partitions; nothing if it cannot.
+Result<std::string> find_reading_member(Cluster& cluster, const ListedGroup& group,
+                                        const std::set<PartitionId>& partitions) {
+  if (!has_members(group)) return "";
+  TRIBUTARY_ASSIGN(const GroupInfo info, describe_group(cluster, group.name));
+  if (info.error != wire::ErrorCode::kNone && info.error != wire::ErrorCode::kGroupIdNotFound)
+    return fail(Errc::kBusy, fmt::format("group {}: {}", group.name, describe(info.error, info.message)));
+  for (const GroupMember& member : info.members) {
+    for (const auto& [topic, index] : partitions) {
+      if (std::ranges::count(member.topics, topic) > 0 ||
+          std::ranges::count(member.assignment, topic, &TopicPartitions::topic) > 0)
+        return fmt::format("group {} has members that read {}", group.name, topic);
+    }
+  }
+  return "";
+}
+
+Result<std::string> find_pending_offset(Cluster& cluster, const ListedGroup& group,
+                                        const std::set<PartitionId>& partitions) {
+  constexpr int16_t kLastWithOneGroup = 7;
+  if (offset_kind_of(group.type) == OffsetKind::kShareStart) return "";
+  wire::OffsetFetchRequest request;
+  request.group_id = group.name;
+  request.require_stable = true;
+  auto& topics = request.topics.emplace();
+  for (const auto& [topic, index] : partitions) {
+    if (topics.empty() || topics.back().name != topic) topics.emplace_back().name = topic;
+    topics.back().partition_indexes.push_back(index);
+  }
+  const auto code_of = [](const wire::OffsetFetchResponse& response) { return response.error_code; };
+  TRIBUTARY_ASSIGN(const auto answer, cluster.ask_coordinator<wire::OffsetFetchResponse>(
+                                          group.name, request, code_of, kLastWithOneGroup));
+  if (answer->error_code != wire::ErrorCode::kNone)
+    return fail(Errc::kBusy, fmt::format("group {}: {}", group.name, describe(answer->error_code, "")));
+  for (const auto& topic : answer->topics) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.error_code == wire::ErrorCode::kUnstableOffsetCommit)
+        return fmt::format("group {} has an offset of {}-{} in an open transaction", group.name, topic.name,
+                           partition.partition_index);
+    }
+  }
+  return "";
+}
+
+Status require_force_to_skip(Session& session, const LinkFailbackOptions& options, std::string_view cause,
+                             std::string_view remedy) {
+  return require_force(session, options,
+                       fmt::format("{}, so consumers could skip records after the failback", cause), remedy,
+                       "and move the offsets with 'tributary group seek' afterward");
+}
+
+// A running consumer may have read further than it has committed.
+Status check_later_commits(Session& session, const std::vector<FailbackCut>& cuts,
+                           const LinkFailbackOptions& options) {
+  std::set<PartitionId> shortened;
+  for (const FailbackCut& cut : cuts)
+    if (cut.end > cut.common) shortened.emplace(cut.topic, cut.partition);
+  if (shortened.empty()) return {};
+  TRIBUTARY_ASSIGN(const auto groups, all_groups(session));
+  for (const ListedGroup& group : groups) {
+    for (const auto find : {find_reading_member, find_pending_offset}) {
+      TRIBUTARY_ASSIGN(const std::string cause, find(session.cluster(), group, shortened));
+      if (cause.empty()) continue;
+      TRIBUTARY_TRY(require_force_to_skip(
+          session, options, cause,
+          "Stop its consumers, end their transactions with 'tributary txn abort', and repeat the command"));
+      break;
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Status check_groups(Session& session, const std::vector<FailbackCut>& cuts,
@@ -95,18 +176,18 @@ Status check_groups(Session& session, const std::vector<FailbackCut>& cuts,
   // Without DESCRIBE on the cluster, brokers silently leave groups out of their lists.
   if (const auto rules = session.cluster().names_in_rules(security::AclResourceType::kGroup); !rules) {
     if (rules.error().code != Errc::kDenied) return tl::unexpected(rules.error());
-    TRIBUTARY_TRY(require_force(session, options, rules.error().message, "Get that permission"));
+    TRIBUTARY_TRY(require_force_to_skip(session, options, rules.error().message, "Get that permission"));
   }
   TRIBUTARY_ASSIGN(const auto rewinds, plan_rewinds(session, cuts));
   for (const Rewind& rewind : rewinds) {
     if (options.dry_run) note_rewind(session, rewind, "would be");
-    if (rewind.group.state.empty() || rewind.group.state == "Empty") continue;
+    if (!has_members(rewind.group)) continue;
     const std::string obstacle = fmt::format("group {} has members, so the failback cannot rewind it yet. {}",
                                              rewind.group.name, kStopConsumers);
     if (!options.dry_run) return fail(Errc::kDenied, obstacle);
     session.report.warn_last(obstacle);
   }
-  return {};
+  return check_later_commits(session, cuts, options);
 }
 
 Status rewind_groups(Session& session, const std::vector<FailbackCut>& cuts) {

@@ -5,7 +5,8 @@
 
 namespace tributary::ops {
 
-// Changes nothing. Fails if a group that must be rewound has members; a dry run only warns.
+// Changes nothing. Fails if a group that must be rewound has members, and requires --force if a group may
+// still commit an offset that is cut. A dry run only warns.
 Status check_groups(Session& session, const std::vector<FailbackCut>& cuts,
                     const LinkFailbackOptions& options);
 

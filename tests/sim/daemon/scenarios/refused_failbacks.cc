@@ -1,4 +1,5 @@
 // A failback that cannot see or rewind everything must refuse, and must leave records and offsets unchanged.
+#include "scenarios/clients.h"
 #include "scenarios/platform.h"
 
 namespace tributary::sim::daemon::refused_failbacks {
@@ -79,9 +80,37 @@ void later_group_is_read_only(Site& site) {
   expect_no_change(eu);
 }
 
+// The transaction writes to another topic, so the failback would not fence it.
+void offset_is_in_an_open_transaction(Site& site) {
+  Platform platform(site);
+  const Operator eu = fail_over_with_loss(site, platform);
+  Teller billing(site, "billing");
+  billing.send("bids", 1).send_offset("billing", "orders", 4);
+  const char* doubt = "group billing has an offset of orders-0 in an open transaction";
+  EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {doubt}));
+  EXPECT(says(eu.attempt("link failback central"), 1, {doubt, "group seek"}));
+  billing.commit();
+  EVENTUALLY(says(eu.attempt("link failback central"), 0, {"group billing is rewound to offset 2"}));
+}
+
+void member_has_not_committed_yet(Site& site) {
+  Platform platform(site);
+  const Operator eu = fail_over_with_loss(site, platform);
+  const Handle member =
+      open_client(RD_KAFKA_CONSUMER, site, 1, {{"group.id", "billing"}, {"enable.auto.commit", "false"}});
+  const PartitionList topics(rd_kafka_topic_partition_list_new(1));
+  rd_kafka_topic_partition_list_add(topics.get(), "orders", RD_KAFKA_PARTITION_UA);
+  EXPECT(rd_kafka_subscribe(member.get(), topics.get()) == RD_KAFKA_RESP_ERR_NO_ERROR);
+  const char* doubt = "group billing has members that read orders";
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {doubt}));
+  EXPECT(says(eu.attempt("link failback central"), 1, {doubt}));
+  EXPECT(says(eu.attempt("link failback central --force"), 0, {doubt, "skip records"}));
+}
+
 const Subject kSubject("refused-failbacks",
                        {SCENARIO(topic_is_hidden), SCENARIO(topic_is_unreadable), SCENARIO(group_is_hidden),
-                        SCENARIO(later_group_has_members), SCENARIO(later_group_is_read_only)});
+                        SCENARIO(later_group_has_members), SCENARIO(later_group_is_read_only),
+                        SCENARIO(offset_is_in_an_open_transaction), SCENARIO(member_has_not_committed_yet)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::refused_failbacks
