@@ -219,7 +219,7 @@ void ClusterMember::take_life(const Response* answer) {
   if constexpr (std::is_same_v<Response, wire::BrokerHeartbeatResponse>) {
     if (answer != nullptr && answer->error_code == wire::ErrorCode::kNone && !options_.is_single_node) {
       const int64_t until_ms = answer->is_fenced ? 0 : asked_ms_ + kLeaseMs;
-      events_.on_lease(grants_leases_ ? until_ms : INT64_MAX);
+      if (wants_lease_) events_.on_lease(grants_leases_ ? until_ms : INT64_MAX);
       // If the answer comes after the fencing, the cause is more likely a cut than a busy machine.
       if (!answer->is_fenced) delays_.note_answer(controller_channel_->round_trip());
     }
@@ -230,6 +230,11 @@ void ClusterMember::take_life(const Response* answer) {
   say(life_faults_, life_.take_fault());
   if (!taken) return end(std::move(taken));
   live();
+}
+
+void ClusterMember::give_up_lease() {
+  wants_lease_ = false;
+  if (!options_.is_single_node) events_.on_lease(0);
 }
 
 void ClusterMember::note_life() {

@@ -64,6 +64,8 @@ class ClusterMember {
   void set_log_ends(std::vector<control::LogEnd> logs);
   // A log lacks records. To be called before set_ready().
   void disown_clean_shutdown() { life_.disown_clean_shutdown(); }
+  // For a broker that can no longer follow the metadata, and so would not learn that it has a successor.
+  void give_up_lease();
   // Begins a controlled shutdown, which moves the leadership to other brokers; on_end follows.
   void begin_shutdown();
   Status close();
@@ -124,6 +126,7 @@ class ClusterMember {
   bool awaits_logs_ = options_.life.previous_epoch >= 0;
   int64_t asked_ms_ = 0;
   std::optional<Endpoint> greeted_by_;
+  bool wants_lease_ = true;
   bool grants_leases_ = false;  // the active controller is one of this program
   bool ended_ = false;
   int64_t told_epoch_ = -1;

@@ -49,6 +49,8 @@ void LogDirFailures::fail_directory(size_t directory, const Error& error) {
 
 void LogDirFailures::end_node(const Error& error) {
   if (ended_.exchange(true)) return;
+  // The control thread does this before the shutdown moves the leadership.
+  if (started_) net::post(node_.control, [this] { service_.cluster.member->give_up_lease(); });
   on_fault_(Error{error.code, "the broker cannot run without this log directory: " + error.message});
 }
 
