@@ -232,7 +232,8 @@ Status check_lossless(const std::vector<FailbackCut>& cuts) {
         Errc::kDenied,
         fmt::format("{}-{} has {} that the other cluster lacks, so --lossless has changed nothing. In "
                     "the last step of a failback, complete the failback and the promotion in that cluster "
-                    "first. Otherwise, stop the producers, save the records, and omit --lossless",
+                    "first. Otherwise, stop the producers, save the records of all partitions that --dry-run "
+                    "counts, and omit --lossless",
                     cut.topic, cut.partition, number_of(records, "record")));
   }
   return {};
