@@ -6,11 +6,13 @@
 namespace tributary::sim::daemon {
 namespace {
 
-Complaint compare(const Replica& one, const Replica& other) {
+// A replica need not have the batches that were trimmed, even if it still has a file for them.
+Complaint compare(const Replica& one, const Replica& other, Offset trimmed) {
   if (one.end != other.end) return fmt::format("they end at {} and {}", one.end, other.end);
   for (const auto& [base, bytes] : one.batches) {
     const auto same = other.batches.find(base);
-    if (base >= other.start && (same == other.batches.end() || same->second != bytes))
+    const bool is_missing = same == other.batches.end();
+    if (is_missing ? base >= std::max(other.start, trimmed) : same->second != bytes)
       return fmt::format("they differ at offset {}", base);
   }
   return {};
@@ -23,6 +25,7 @@ Complaint check_disks(Day& day, const Cluster& cluster, const Topic& topic,
       partition.replicas.size() != 3)
     return fmt::format("{}-{} should have three replicas, and has {}", name, partition.index,
                        partition.replicas);
+  const Offset trimmed = day.ledger.trimmed_until({name, partition.index});
   std::optional<Replica> before;
   for (const int32_t id : partition.replicas) {
     const Node* node = cluster.node_with_id(id);
@@ -36,7 +39,7 @@ Complaint check_disks(Day& day, const Cluster& cluster, const Topic& topic,
         day.ledger.check_log({reader, {topic.name, partition.index}, replica.committed_records(), start});
     if (!complaint.empty()) return complaint;
     if (before && !topic.is_compacted &&
-        !(complaint = compare(replica, *before) + compare(*before, replica)).empty())
+        !(complaint = compare(replica, *before, trimmed) + compare(*before, replica, trimmed)).empty())
       return fmt::format("{} is not as the one before: {}", reader, complaint);
     before = std::move(replica);
   }

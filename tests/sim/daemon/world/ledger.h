@@ -66,6 +66,9 @@ class Ledger {
   // It was acknowledged there, or read.
   void place(Record& record, Offset offset);
   void trim(const Partition& partition, Offset offset) { trimmed_[partition] = offset; }
+  Offset trimmed_until(const Partition& partition) const {
+    return trimmed_.contains(partition) ? trimmed_.at(partition) : 0;
+  }
 
   // Behind the last record of each partition that is known to be committed.
   Ends ends() const;
