@@ -90,7 +90,8 @@ void offset_is_in_an_open_transaction(Site& site) {
   EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {doubt}));
   EXPECT(says(eu.attempt("link failback central"), 1, {doubt, "group seek"}));
   billing.commit();
-  EVENTUALLY(says(eu.attempt("link failback central"), 0, {"group billing is rewound to offset 2"}));
+  EVENTUALLY(says(eu.attempt("link failback central"), 0,
+                  {"group billing is rewound to offset 2", "assign their own partitions"}));
 }
 
 void member_has_not_committed_yet(Site& site) {
