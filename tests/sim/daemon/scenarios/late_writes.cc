@@ -1,24 +1,12 @@
 // Producers write to a topic while a failback runs. It must delete no record that it has not counted, and it
 // must not leave the topic blocked without saying so.
 #include "scenarios/clients.h"
-#include "scenarios/platform.h"
+#include "scenarios/failed_over.h"
 
 namespace tributary::sim::daemon::late_writes {
 namespace {
 
 constexpr const char* kBlocking = "blocking writes to orders";
-
-// Both clusters have the same two records, and the region has not noticed the failover.
-void fail_over(Site& site, Platform& platform) {
-  platform.begin();
-  const Operator eu = platform.at("eu"), centre = platform.at("central");
-  eu.produce("orders", Range{0, 2});
-  EVENTUALLY(centre.attempt("topic describe eu.orders"));
-  centre.expect_records("eu.orders", Range{0, 2});
-  centre.tool("link failover eu");
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
-  EVENTUALLY(eu.attempt("link failback central --dry-run"));
-}
 
 ErrorCode write(const Site& site, int leader, int value) {
   return Line(site, leader).produce_one({{{"orders", 0}}, value});
@@ -43,7 +31,7 @@ os::Process& block_writes(const Site& site, const Operator& eu, int leader) {
 
 void failback_counts_the_records_of_a_running_producer(Site& site) {
   Platform platform(site);
-  fail_over(site, platform);
+  fail_over_orders(site, platform);
   const Operator eu = platform.at("eu");
   Line producer(site, eu.partition("orders").leader);
   os::Process& command = eu.begin("link failback central --output json");
@@ -58,7 +46,7 @@ void failback_counts_the_records_of_a_running_producer(Site& site) {
 
 void lossless_failback_keeps_a_record_after_its_first_check(Site& site) {
   Platform platform(site);
-  fail_over(site, platform);
+  fail_over_orders(site, platform);
   const Operator eu = platform.at("eu");
   const int controller = eu.controller(), leader = others(controller).first;
   eu.place("orders", {leader, others(controller).second});
@@ -78,7 +66,7 @@ void lossless_failback_keeps_a_record_after_its_first_check(Site& site) {
 void failback_waits_for_an_uncommitted_record(Site& site) {
   site.settings["replica.lag.time.max.ms"] = "120000";
   Platform platform(site);
-  fail_over(site, platform);
+  fail_over_orders(site, platform);
   const Operator eu = platform.at("eu");
   const auto [leader, follower] = others(eu.controller());
   eu.place("orders", {leader, follower});
@@ -92,7 +80,7 @@ void failback_waits_for_an_uncommitted_record(Site& site) {
 
 void killed_failback_is_reported_and_can_be_ended(Site& site) {
   Platform platform(site);
-  fail_over(site, platform);
+  fail_over_orders(site, platform);
   const Operator eu = platform.at("eu");
   const int leader = eu.partition("orders").leader;
   const auto kill_a_failback = [&] {
@@ -113,7 +101,7 @@ void killed_failback_is_reported_and_can_be_ended(Site& site) {
 
 void suspended_failback_stops_if_its_block_has_ended(Site& site) {
   Platform platform(site);
-  fail_over(site, platform);
+  fail_over_orders(site, platform);
   const Operator eu = platform.at("eu");
   os::Process& command = block_writes(site, eu, eu.partition("orders").leader);
   os::pause(command);
@@ -127,7 +115,7 @@ void suspended_failback_stops_if_its_block_has_ended(Site& site) {
 
 void aggregation_flow_waits_while_its_topic_is_blocked(Site& site) {
   Platform platform(site);
-  fail_over(site, platform);
+  fail_over_orders(site, platform);
   const Operator eu = platform.at("eu"), centre = platform.at("central");
   centre.tool("topic create more --partitions 1");
   eu.tool("link create more --source {} --topic more --mode gather --into orders", site.address(4));
@@ -152,7 +140,7 @@ void aggregation_flow_waits_while_its_topic_is_blocked(Site& site) {
 void block_needs_the_right_to_change_links(Site& site) {
   Platform platform(site);
   platform.use_acls();
-  fail_over(site, platform);
+  fail_over_orders(site, platform);
   const Operator eu = platform.at("eu");
   eu.tool("acl add User:ANONYMOUS -o all --cluster --force");
   eu.tool("acl add User:ANONYMOUS -o alter --cluster --deny --force");

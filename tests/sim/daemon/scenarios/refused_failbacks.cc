@@ -1,6 +1,6 @@
 // A failback that cannot see or rewind everything must refuse, and must leave records and offsets unchanged.
 #include "scenarios/clients.h"
-#include "scenarios/platform.h"
+#include "scenarios/failed_over.h"
 
 namespace tributary::sim::daemon::refused_failbacks {
 namespace {
@@ -8,14 +8,8 @@ namespace {
 // The region has two records more than the promoted copy, and its group `audit` has read them.
 Operator fail_over_with_loss(Site& site, Platform& platform) {
   platform.use_acls();
-  platform.begin();
-  const Operator eu = platform.at("eu"), centre = platform.at("central");
-  eu.produce("orders", Range{0, 2});
-  EVENTUALLY(centre.attempt("topic describe eu.orders"));
-  centre.expect_records("eu.orders", Range{0, 2});
-  centre.tool("link failover eu");
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
-  EVENTUALLY(eu.attempt("link failback central --dry-run"));
+  fail_over_orders(site, platform);
+  const Operator eu = platform.at("eu");
   eu.produce("orders", Range{2, 4});
   eu.tool("group seek audit --topics orders --to end");
   return eu;
