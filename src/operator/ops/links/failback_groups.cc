@@ -168,7 +168,7 @@ Status check_later_commits(Session& session, const std::vector<FailbackCut>& cut
   }
   session.report.warn_last(
       "consumers that assign their own partitions cannot be detected. If one runs during the failback, stop "
-      "it and move its group to COMMON-END with 'tributary group seek', or the group can skip records");
+      "it and rewind its group with 'tributary group seek', or the group can skip records");
   return {};
 }
 
