@@ -87,7 +87,8 @@ def recoveries(of_security: bool) -> Iterator[Suite]:
 
 PLATFORM = "build/python/bin/python tests/system/platform/run"
 UPGRADE = "build/python/bin/python tests/system/platform/upgrade"
-PLATFORM_RELEASES = {"0.2.0": "a94143a", "0.2.1": "6b19e5f"}  # a running platform is upgraded from each of them
+# A running platform is upgraded from each of them.
+PLATFORM_RELEASES = {"0.2.0": "a94143a --stop", "0.2.1": "6b19e5f --stop", "0.3.0": "3cb53922"}
 LIBRDKAFKA, MATRIX = "c-clients java", "c-clients go rust java pypi"  # what these suites need
 OTHER_RELEASES = "default-values corrected-install interrupted-install link services"  # steps of tests/deploy/kubernetes/run
 PROGRAM_TARGETS = "'^(broker|cli|ops|platform)_'"  # these fuzz targets need nearly all libraries
@@ -149,8 +150,8 @@ GROUPS = {
         Suite("year-sample", 900, "tests/system/year/run --sample 2", "java year namespaces"),
     ],
     "upgrades": [script("system/brokers/upgrade", 1200, "rolling", "java")],
-    **{f"upgrade-{version}": [Suite(f"platform-from-{version}", 2400, f"{UPGRADE} {commit}", "platform")]
-       for version, commit in PLATFORM_RELEASES.items()},
+    **{f"upgrade-{version}": [Suite(f"platform-from-{version}", 2400, f"{UPGRADE} {options}", "platform")]
+       for version, options in PLATFORM_RELEASES.items()},
     "first-release": [Suite("upgrade-first", 2000, "tests/system/brokers/upgrade first", "java")],
     "failures": [*recoveries(of_security=False)],
     "secured": [

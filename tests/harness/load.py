@@ -24,19 +24,11 @@ class Load:
         self._lock = threading.Lock()
         self._promised: dict[Partition, list[tuple[int, int]]] = collections.defaultdict(list)
         self._newest = [-1] * PARTITIONS  # the highest acknowledged value in each partition of BUSY
-        self._errors = cluster.directory / "producer-1.txt"
-        self._replaced = False
-        self._start()
-
-    def replace_producer_that_gave_up(self) -> bool:
-        """Only for brokers of version 0.1.0. They can refuse a batch and call the next one out of sequence, and librdkafka then gives up.
-        An application makes a new producer. This does so only once, so that a broker that forgets its producers is still noticed."""
-        if self._replaced or "OUT_OF_ORDER_SEQUENCE_NUMBER" not in self._errors.read_text():
-            return False
-        self.stop()
-        self._replaced, self._errors = True, self._errors.with_name("producer-2.txt")
-        self._start()
-        return True
+        command = cluster.command("produce", BUSY, *FORMATS, "--delivery-timeout", "5m")  # librdkafka's own default
+        with (cluster.directory / "producer-1.txt").open("w") as errors:
+            self._producer = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True)
+        threading.Thread(target=self._send, args=(self._producer.stdin,), daemon=True).start()
+        threading.Thread(target=self._receive, args=(self._producer.stdout,), daemon=True).start()
 
     def burst(self, topic: str, count: int = 100) -> None:
         text = "".join(self._round() for _ in range(count))
@@ -85,13 +77,6 @@ class Load:
     def _promise(self, partition: Partition, records: list[tuple[int, int]]) -> None:
         with self._lock:
             self._promised[partition] += records
-
-    def _start(self) -> None:
-        command = self._cluster.command("produce", BUSY, *FORMATS, "--delivery-timeout", "5m")  # librdkafka's own default
-        with self._errors.open("w") as errors:
-            self._producer = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True)
-        threading.Thread(target=self._send, args=(self._producer.stdin,), daemon=True).start()
-        threading.Thread(target=self._receive, args=(self._producer.stdout,), daemon=True).start()
 
     def _round(self) -> str:
         return "".join(f"{partition} {next(self._numbers)}\n" for partition in range(PARTITIONS))

@@ -128,6 +128,7 @@ class Cluster:
     def __init__(self, directory: pathlib.Path) -> None:
         self.directory = directory
         self.nodes: dict[int, Node] = {}
+        self.cli = BIN / "tributary"
         self.options: list[str] = []  # of the tool, for every command
         self.settings: Settings = {
             "controller.listener.names": "CONTROLLER", "listener.security.protocol.map": "CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT",
@@ -192,7 +193,7 @@ class Cluster:
     def command(self, *words: object, via: int | None = None) -> list[str]:
         """The command line that asks node `via`, or else the brokers that run."""
         asked = [n for n in self.running() if "broker" in self[n].roles] if via is None else [via]
-        return [str(BIN / "tributary"), "-X", ",".join(self[n].address for n in asked or [1]), *self.options, *map(str, words)]
+        return [str(self.cli), "-X", ",".join(self[n].address for n in asked or [1]), *self.options, *map(str, words)]
 
     def attempt(self, *words: object, via: int | None = None, text: str = "",
                 patience: float = PATIENCE) -> subprocess.CompletedProcess[str]:

@@ -10,6 +10,9 @@ from harness.results import Result
 from harness.waiting import Failure, until
 from programs import PORT, http, output
 
+FIRST_PROMISED = (0, 3, 0)  # the names of this release and of later ones stay
+REMOVED = {"setting allow_unserved_transactions"}  # on purpose, with an upgrade step in the changelog
+
 
 def settings() -> Iterator[str]:
     for name in re.findall(r"(?m)^(?:# )?([a-z][\w.]*):(?: |$)", output(tributaryd(), "--print-defaults")):
@@ -66,7 +69,10 @@ def names() -> list[str]:
     return sorted(static_names() | metrics())
 
 
-def check(released: list[str]) -> Iterator[Result]:
+def check(version: str, released: list[str]) -> Iterator[Result]:
+    if tuple(map(int, re.findall(r"\d+", version)[:3])) < FIRST_PROMISED:
+        return
+    released = [name for name in released if name not in REMOVED]
     missing = set(released) - static_names()
 
     def has_all_metrics() -> bool:

@@ -54,7 +54,7 @@ def check(work: pathlib.Path, folder: pathlib.Path, expected: Json) -> Iterator[
         yield from compare("source", expected["b"], describe(SOURCE))
         with start_node(work / "clean") as node:
             yield from compare("clean", expected["a"], describe(NODE))
-            yield from interfaces.check(expected["surface"])
+            yield from interfaces.check(expected["version"], expected["surface"])
             node.stop()
         with start_node(work / "killed") as node:
             yield from compare("killed", expected["killed"], describe(NODE))
