@@ -32,7 +32,7 @@ include(TributaryBuildVersion)
 
 # The rooms, lowest first: each may link only what stands above it in this list. So it is with the FOLDERS of a room; the files of
 # the room itself may include them all.
-tributary_room(base LINKS tl_expected isal fmt::fmt re2)
+tributary_room(base LINKS tl_expected isal fmt::fmt re2 cctz curl)
 tributary_room(crypto COLD LINKS tributary_base crypto)
 tributary_room(wire ALONE refusal LINKS tributary_base lz4 zstd snappy z)
 tributary_room(security LINKS tributary_wire)

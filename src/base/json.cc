@@ -14,7 +14,7 @@ std::string print(const Json& json, int indent) {
 
 template <typename Json>
 Result<Json> parse_json(std::string_view bytes) {
-  TRIBUTARY_ASSIGN(const std::string text, decode_text(as_bytes(bytes)));
+  TRIBUTARY_ASSIGN(const std::string text, decode_commented_text(as_bytes(bytes)));
   try {
     return Json::parse(text);
   } catch (const typename Json::parse_error& error) {

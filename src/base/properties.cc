@@ -1,7 +1,8 @@
 #include "tributary/base/properties.h"
 
-#include <boost/nowide/utf/utf.hpp>
-#include <charconv>
+#include "tributary/base/text.h"
+#include "tributary/base/text_input.h"
+#include "tributary/base/unicode_escape.h"
 
 namespace tributary {
 namespace {
@@ -40,32 +41,19 @@ class Lines {
   int number_ = 0;
 };
 
-// Reads the four hex digits after \u, which begin at `at`. Returns false if they are not there.
-bool unicode_escape(std::string_view text, size_t at, uint32_t& code) {
-  const char* digits = text.data() + at;
-  return text.size() - at >= 4 && std::from_chars(digits, digits + 4, code, 16).ptr == digits + 4;
-}
-
 std::string unescape(std::string_view text) {
+  constexpr std::string_view kFrom = "tnrf", kTo = "\t\n\r\f";
   std::string out;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '\\' || i + 1 == text.size()) {
-      if (text[i] != '\\') out.push_back(text[i]);
-      continue;
-    }
-    const char escaped = text[++i];
-    constexpr std::string_view kFrom = "tnrf", kTo = "\t\n\r\f";
-    uint32_t code = 0;
-    if (const size_t which = kFrom.find(escaped); which != std::string_view::npos) {
-      out.push_back(kTo[which]);
-    } else if (escaped == 'u' && unicode_escape(text, i + 1, code)) {
-      boost::nowide::utf::utf_traits<char>::encode(code, std::back_inserter(out));
-      i += 4;
-    } else {
-      out.push_back(escaped);
-    }
+  for (size_t at = text.find('\\'); at != std::string_view::npos; at = text.find('\\')) {
+    out += text.substr(0, at);
+    text.remove_prefix(at);
+    if (text.size() == 1) return out;
+    if (take_unicode_escape(text, out)) continue;
+    const size_t which = kFrom.find(text[1]);
+    out += which == std::string_view::npos ? text[1] : kTo[which];
+    text.remove_prefix(2);
   }
-  return out;
+  return out += text;
 }
 
 Property property_of(std::string_view line, int number) {
@@ -100,6 +88,13 @@ std::vector<Property> parse_properties(std::string_view text) {
     logical.append(line);
     properties.push_back(property_of(logical, number));
   }
+  return properties;
+}
+
+Result<std::vector<Property>> parse_utf8_properties(std::string_view text) {
+  std::vector<Property> properties = parse_properties(text);
+  for (const Property& property : properties)
+    if (!is_utf8(property.key) || !is_utf8(property.value)) return not_utf8(property.line);
   return properties;
 }
 

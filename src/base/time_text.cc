@@ -1,5 +1,6 @@
 #include "tributary/base/time_text.h"
 
+#include <cctz/time_zone.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -29,71 +30,12 @@ tl::unexpected<Error> no_time(std::string_view text) {
                           text));
 }
 
-// Removes `digits` digits from the front of the text and returns them.
-std::optional<int> take_number(std::string_view& text, size_t digits) {
-  if (text.size() < digits) return std::nullopt;
-  const auto number = parse_number<unsigned>(text.substr(0, digits));
-  text.remove_prefix(digits);
-  return number ? std::optional(static_cast<int>(*number)) : std::nullopt;
-}
-bool take(std::string_view& text, char c) {
-  if (!text.starts_with(c)) return false;
-  text.remove_prefix(1);
-  return true;
-}
-
-std::optional<int64_t> take_date(std::string_view& text) {
-  const auto year = take_number(text, 4);
-  if (!year || !take(text, '-')) return std::nullopt;
-  const auto month = take_number(text, 2);
-  if (!month || !take(text, '-')) return std::nullopt;
-  const auto day = take_number(text, 2);
-  if (!day) return std::nullopt;
-  using namespace std::chrono;
-  const year_month_day date{std::chrono::year(*year), std::chrono::month(static_cast<unsigned>(*month)),
-                            std::chrono::day(static_cast<unsigned>(*day))};
-  if (!date.ok()) return std::nullopt;
-  return milliseconds(sys_days(date).time_since_epoch()).count();
-}
-
-std::optional<int64_t> take_clock(std::string_view& text) {
-  const auto hour = take_number(text, 2);
-  if (!hour || !take(text, ':')) return std::nullopt;
-  const auto minute = take_number(text, 2);
-  if (!minute || !take(text, ':')) return std::nullopt;
-  const auto second = take_number(text, 2);
-  if (!second || *hour > 23 || *minute > 59 || *second > 60) return std::nullopt;
-  int64_t ms = ((*hour * 60 + *minute) * 60 + *second) * int64_t{1000};
-  if (!take(text, '.')) return ms;
-  int64_t worth = 100;
-  size_t digits = 0;
-  for (; digits < text.size() && text[digits] >= '0' && text[digits] <= '9'; ++digits, worth /= 10) {
-    ms += (text[digits] - '0') * worth;
+std::optional<TimestampMs> parse_rfc3339(const std::string& text) {
+  for (const char* format : {"%E4Y-%m-%dT%H:%M:%E*S%Ez", "%E4Y-%m-%dT%H:%M:%E*S", "%E4Y-%m-%d"}) {
+    if (cctz::time_point<milliseconds> time; cctz::parse(format, text, cctz::utc_time_zone(), &time))
+      return time.time_since_epoch().count();
   }
-  text.remove_prefix(digits);
-  return digits > 0 ? std::optional(ms) : std::nullopt;
-}
-
-// Returns how many milliseconds local time is ahead of UTC, from Z, +hh:mm, -hh:mm or nothing (UTC).
-std::optional<int64_t> take_zone(std::string_view& text) {
-  if (text.empty() || take(text, 'Z')) return 0;
-  const int64_t sign = text[0] == '-' ? -1 : 1;
-  if (!take(text, '+') && !take(text, '-')) return std::nullopt;
-  const auto hour = take_number(text, 2);
-  if (!hour || !take(text, ':')) return std::nullopt;
-  const auto minute = take_number(text, 2);
-  if (!minute) return std::nullopt;
-  return sign * (*hour * 60 + *minute) * 60'000;
-}
-
-std::optional<int64_t> parse_rfc3339(std::string_view text) {
-  const auto date = take_date(text);
-  if (!date || text.empty()) return date;
-  if (!take(text, 'T')) return std::nullopt;
-  const auto clock = take_clock(text);
-  if (!clock) return std::nullopt;
-  const auto zone = take_zone(text);
-  return zone && text.empty() ? std::optional(*date + *clock - *zone) : std::nullopt;
+  return std::nullopt;
 }
 
 }  // namespace
@@ -124,25 +66,18 @@ Result<TimestampMs> parse_timestamp(std::string_view text, TimestampMs base) {
     if (text.size() == 9 || text.size() == 10) return static_cast<TimestampMs>(*number * 1000);
     return no_time(text);
   }
-  if (const auto time = parse_rfc3339(text)) return *time;
-  std::string_view rest = text;
-  const int64_t sign = take(rest, '-') ? -1 : 1;
-  const auto duration = parse_duration(rest);
+  if (const auto time = parse_rfc3339(std::string(text))) return *time;
+  const bool is_past = text.starts_with('-');
+  const auto duration = parse_duration(text.substr(is_past ? 1 : 0));
   if (!duration) return no_time(text);
-  return base + sign * duration->count();
+  return is_past ? base - duration->count() : base + duration->count();
 }
 
 std::string to_rfc3339(TimestampMs time) {
-  using namespace std::chrono;
-  constexpr TimestampMs kEndOfYear9999 = 253'402'300'799'999;  // the format has no later times
-  const sys_time<milliseconds> point{milliseconds(std::min(time, kEndOfYear9999))};
-  const auto day = floor<days>(point);
-  const year_month_day date{day};
-  const auto clock = hh_mm_ss(point - day);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                     clock.hours().count(), clock.minutes().count(), clock.seconds().count(),
-                     clock.subseconds().count());
+  // The format has no other times.
+  constexpr TimestampMs kStartOfYear0 = -62'167'219'200'000, kEndOfYear9999 = 253'402'300'799'999;
+  const cctz::time_point<milliseconds> point{milliseconds(std::clamp(time, kStartOfYear0, kEndOfYear9999))};
+  return cctz::format("%E4Y-%m-%dT%H:%M:%E3SZ", point, cctz::utc_time_zone());
 }
 
 }  // namespace tributary

@@ -56,7 +56,7 @@ class BitnamiSecurity {
     return surroundings_.read_file(mounted) ? mounted : "/opt/bitnami/kafka/config/certs/" + file;
   }
   void set_to_content(const std::string& setting, const std::string& file) {
-    const auto text = read_text(certificate(file), surroundings_);
+    const auto text = read_text(certificate(file), surroundings_, decode_commented_text);
     text ? set(setting, *text, "KAFKA_TLS_TYPE") : collector_.error("KAFKA_TLS_TYPE", text.error().message);
   }
 

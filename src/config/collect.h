@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "tributary/base/text_input.h"
 #include "tributary/config/load.h"
 #include "tributary/config/setting.h"
 #include "tributary/config/validate.h"
@@ -47,11 +48,9 @@ class Collector {
   Reads reads_;
 };
 
-enum class Utf16 : uint8_t { kDecoded, kRefused };
-
 // Reads a file that a user wrote, as UTF-8.
 Result<std::string> read_text(const std::string& path, const Surroundings& surroundings,
-                              Utf16 utf16 = Utf16::kDecoded);
+                              DecodeText decode = decode_text);
 
 // Load one form of configuration each. `path` appears in errors.
 void load_yaml(const std::string& path, std::string_view text, const Surroundings& surroundings,

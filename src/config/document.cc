@@ -140,7 +140,8 @@ inter.broker.listener.name: INTERNAL
   Properties files accept plain numbers only, as in Kafka.
 - Booleans are `true` and `false`. Lists are YAML lists, or comma-separated strings. Unknown and duplicate keys are errors in YAML and
   `--set`. In a properties file an unknown key causes a warning.
-- Files are UTF-8, with or without a byte order mark and with any line endings. YAML files may also be UTF-16.
+- Files are UTF-8, with or without a byte order mark and with any line endings. YAML files may also be UTF-16 with a byte order mark.
+  Comments may be in any encoding.
 - A listener is a map of `name`, `host` (default: all interfaces), `port` and `protocol` (default: plaintext), or text as in
   Kafka: `INTERNAL://[::1]:9192`.
 - `${NAME}` and `${NAME:-default}` in YAML values stand for environment variables. `${NAME:+text}` is `text` if

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <boost/nowide/utf/utf.hpp>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -24,8 +23,6 @@
 
 namespace tributary::config {
 namespace {
-
-namespace utf = boost::nowide::utf;
 
 constexpr size_t kLargestFile = 4 << 20;
 constexpr size_t kMostMessages = 100;
@@ -65,27 +62,21 @@ std::optional<std::string> refusal_of(std::string_view name, std::string_view va
   return refusal ? std::move(refusal) : unsupported_refusal(name, value);
 }
 
-// Java reads properties files as ISO-8859-1.
-std::string from_latin1(std::string_view text) {
-  std::string utf8;
-  for (const char c : text) utf::utf_traits<char>::encode(static_cast<uint8_t>(c), std::back_inserter(utf8));
-  return utf8;
+Result<std::string> decode_kafka_properties(ByteView bytes) {
+  TRIBUTARY_ASSIGN(std::string text, decode_commented_text(bytes));
+  // The text has no NUL character, so the bytes can have one only if they are UTF-16.
+  if (std::ranges::count(bytes, 0) == 0) return text;
+  return fail(Errc::kInvalidArgument,
+              "the file is UTF-16, which Kafka's tools cannot read; save it as UTF-8");
 }
 
-// Reads each file, and calls load_text(path, text) with its text in UTF-8.
-template <typename Load>
-void each_file(const std::vector<std::string>& paths, Utf16 utf16, const Surroundings& surroundings,
-               Collector& collector, Load load_text) {
+// Calls `load_text` with the text of each file.
+void each_file(const std::vector<std::string>& paths, DecodeText decode, const Surroundings& surroundings,
+               Collector& collector, decltype(load_yaml) load_text) {
   for (const std::string& path : paths) {
-    const auto text = read_text(path, surroundings, utf16);
-    if (!text) {
-      collector.error(path, text.error().message);
-    } else if (is_utf8(*text)) {
-      load_text(path, *text);
-    } else {
-      collector.warn(path, "the file is not UTF-8; reading it as ISO-8859-1");
-      load_text(path, from_latin1(*text));
-    }
+    const auto text = surroundings.read_file(path).and_then(
+        [&](const std::string& bytes) { return decode(as_bytes(bytes)); });
+    text ? load_text(path, *text, surroundings, collector) : collector.error(path, text.error().message);
   }
 }
 
@@ -146,26 +137,14 @@ void load_kafka_override(std::string_view assignment, Collector& collector) {
 
 void load_yaml_files(const std::vector<std::string>& paths, const Surroundings& surroundings,
                      Collector& collector) {
-  each_file(paths, Utf16::kDecoded, surroundings, collector,
-            [&](const std::string& path, std::string_view text) {
-              load_yaml(path, text, surroundings, collector);
-            });
+  each_file(paths, decode_commented_text, surroundings, collector, load_yaml);
 }
 
 }  // namespace
 
-Result<std::string> read_text(const std::string& path, const Surroundings& surroundings, Utf16 utf16) {
+Result<std::string> read_text(const std::string& path, const Surroundings& surroundings, DecodeText decode) {
   TRIBUTARY_ASSIGN(const std::string bytes, surroundings.read_file(path));
-  TRIBUTARY_ASSIGN(std::string text, decode_text(as_bytes(bytes)));
-  if (const auto nul = std::ranges::find(text, '\0'); nul != text.end())
-    return fail(Errc::kInvalidArgument,
-                fmt::format("line {} contains a NUL character; save the file as UTF-8 text",
-                            1 + std::count(text.begin(), nul, '\n')));
-  // The text has no NUL character, so the bytes can have one only if they are UTF-16.
-  if (utf16 == Utf16::kRefused && bytes.find('\0') != std::string::npos)
-    return fail(Errc::kInvalidArgument,
-                "the file is UTF-16, which Kafka's tools cannot read; save it as UTF-8");
-  return text;
+  return decode_file(path, bytes, decode);
 }
 
 const Setting* setting_of(std::string_view name) {
@@ -218,10 +197,11 @@ void Collector::assign(std::string_view name, const Setting& setting, std::strin
 
 void load_properties(const std::string& path, std::string_view text, const Surroundings& surroundings,
                      Collector& collector) {
-  std::vector<Property> properties = parse_properties(text);
-  if (const Status resolved = resolve_providers(properties, surroundings); !resolved)
+  auto properties = parse_utf8_properties(text);
+  if (!properties) return collector.error(path, properties.error().message);
+  if (const Status resolved = resolve_providers(*properties, surroundings); !resolved)
     return collector.error(path, resolved.error().message);
-  for (const Property& property : properties)
+  for (const Property& property : *properties)
     load_property(property.key, property.value, fmt::format("{}:{}", path, property.line), collector);
 }
 
@@ -286,10 +266,7 @@ LoadResult load(const Sources& sources, const Surroundings& surroundings, Declar
   LoadResult result;
   Collector collector(result, declarations, Collector::Reads::kAll);
   load_yaml_files(sources.yaml_files, surroundings, collector);
-  each_file(sources.properties_files, Utf16::kRefused, surroundings, collector,
-            [&](const std::string& path, std::string_view text) {
-              load_properties(path, text, surroundings, collector);
-            });
+  each_file(sources.properties_files, decode_kafka_properties, surroundings, collector, load_properties);
   sources.has_kafka_variables ? load_kafka_variables(surroundings, collector)
                               : warn_of_kafka_variables(surroundings, collector);
   for (const std::string& assignment : sources.kafka_overrides) load_kafka_override(assignment, collector);

@@ -37,11 +37,12 @@ Result<std::string> provide(std::string_view type, std::string_view reference,
   if (type != "FileConfigProvider")
     return unresolved(
         "its class must be Kafka's FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider");
-  TRIBUTARY_ASSIGN(const std::string text, read_text(path, surroundings));
+  TRIBUTARY_ASSIGN(const std::string text, read_text(path, surroundings, decode_commented_text));
   const auto all = parse_properties(text);
   const auto found = std::ranges::find(all.rbegin(), all.rend(), key, &Property::key);
   if (found == all.rend()) return unresolved(fmt::format("{} has no key {}", path, key));
-  return found->value;
+  if (is_utf8(found->value)) return found->value;
+  return unresolved(fmt::format("{}: {}", path, not_utf8(found->line).value().message));
 }
 
 Status resolve_references(std::string& value, const ProviderClasses& classes,

@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include "tributary/base/text.h"
+
 namespace tributary::config {
 namespace {
 
@@ -71,6 +73,7 @@ class Builder : public YAML::EventHandler {
     check_anchor(mark, anchor);
     check_tag(mark, tag);
     check_quotes(mark);
+    if (!is_utf8(value)) error(mark, "the text is not valid UTF-8; save the file as UTF-8");
     if (key_due()) return take_key(mark, value);
     place(
         {.kind = YamlNode::Kind::kScalar, .position = position_of(mark), .text = value, .plain = tag == "?"});

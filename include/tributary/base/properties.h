@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tributary/base/result.h"
+
 namespace tributary {
 
 struct Property {
@@ -15,5 +17,7 @@ struct Property {
 };
 
 std::vector<Property> parse_properties(std::string_view text);
+// Fails if a key or a value is not UTF-8. Comments may be in any encoding.
+Result<std::vector<Property>> parse_utf8_properties(std::string_view text);
 
 }  // namespace tributary

@@ -25,7 +25,13 @@ std::optional<std::string> decode_uri(std::string_view text, char for_plus = ' '
 struct Origin {
   std::string scheme;  // http or https
   std::string host;    // with the port if there is one
+  std::string origin() const { return scheme + "://" + host; }
 };
+struct Url : Origin {
+  std::string path, query;  // not decoded; the path begins with '/'
+};
+// Reads http(s)://host[:port][/path][?query]. Returns nothing also if it has a user name.
+std::optional<Url> parse_url(const std::string& text);
 // Reads http(s)://host[:port], with or without a '/' behind it.
 Result<Origin> parse_origin(const std::string& address);
 

@@ -1,5 +1,6 @@
 // JoinGroup.
 #include "joining.h"
+#include "tributary/base/hex.h"
 #include "tributary/group/answers.h"
 
 namespace tributary::group {
@@ -14,15 +15,6 @@ constexpr int64_t kNewMemberJoinTimeoutMs = 5 * 60 * 1000;
 constexpr int16_t kMemberIdRequiredSince = 4;
 // The most member ids that are handed out but not used. Above this limit, the client has to try again.
 constexpr size_t kMaxPendingMembers = 10'000;
-
-std::string uuid_text(const Uuid& id) {
-  std::string text;
-  for (size_t i = 0; i < id.bytes.size(); ++i) {
-    if (i == 4 || i == 6 || i == 8 || i == 10) text += '-';
-    text += fmt::format("{:02x}", id.bytes[i]);
-  }
-  return text;
-}
 
 }  // namespace
 
@@ -107,7 +99,7 @@ void Membership::join_new(Group& group, Joining joining) {
   const auto& instance_id = joining.request.group_instance_id;
   std::string id(instance_id ? *instance_id : joining.info.client_id);
   id += '-';
-  id += uuid_text(groups_.environment().random_id());
+  id += to_uuid_text(as_text(groups_.environment().random_id().bytes));
   if (id.size() > INT16_MAX) return joining.refuse(ErrorCode::kInvalidRequest);
   if (instance_id) {
     Member* member = group.classic.find_static(*instance_id);

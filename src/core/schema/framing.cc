@@ -1,8 +1,8 @@
 #include "tributary/schema/framing.h"
 
-#include <fmt/format.h>
+#include <algorithm>
 
-#include <charconv>
+#include "tributary/base/hex.h"
 
 namespace tributary::schema {
 namespace {
@@ -14,20 +14,16 @@ constexpr size_t kFrameWithId = 1 + sizeof(int32_t), kFrameWithGuid = 1 + sizeof
 
 std::string to_text(const SchemaName& name) {
   if (const auto* id = std::get_if<int32_t>(&name)) return std::to_string(*id);
-  std::string text = fmt::format("{:02x}", fmt::join(std::get<Guid>(name), ""));
-  for (const size_t place : {8, 13, 18, 23}) text.insert(place, "-");
-  return text;
+  return to_uuid_text(as_text(std::get<Guid>(name)));
 }
 
 std::optional<Guid> parse_guid(std::string_view text) {
   std::string digits(text);
   std::erase(digits, '-');
   Guid guid{};
-  if (digits.size() != 2 * guid.size()) return std::nullopt;
-  for (size_t i = 0; i < guid.size(); ++i) {
-    const char* pair = digits.data() + 2 * i;
-    if (std::from_chars(pair, pair + 2, guid[i], 16).ptr != pair + 2) return std::nullopt;
-  }
+  const auto bytes = from_hex(digits);
+  if (!bytes || bytes->size() != guid.size()) return std::nullopt;
+  std::ranges::copy(as_bytes(*bytes), guid.begin());
   return guid;
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "curl_url.h"
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
@@ -11,33 +12,13 @@ namespace {
 
 constexpr int kMostRedirects = 5;
 
-class Url {
- public:
-  // A relative text is resolved against the address so far.
-  bool go_to(const std::string& text) {
-    return curl_url_set(handle_.get(), CURLUPART_URL, text.c_str(), CURLU_PATH_AS_IS) == CURLUE_OK;
-  }
-  std::string part(CURLUPart which) const {
-    char* text = nullptr;
-    if (curl_url_get(handle_.get(), which, &text, 0) != CURLUE_OK) return "";
-    std::string copy = text;
-    curl_free(text);
-    return copy;
-  }
-  // Without the port if that is the scheme's usual one.
-  std::string authority() const {
-    const std::string port = part(CURLUPART_PORT), host = to_lower(part(CURLUPART_HOST));
-    const bool is_usual = port.empty() || port == (part(CURLUPART_SCHEME) == "https" ? "443" : "80");
-    return is_usual ? host : host + ":" + port;
-  }
-
- private:
-  const std::unique_ptr<CURLU, void (*)(CURLU*)> handle_{curl_url(), curl_url_cleanup};
-};
-
+// Without the port if that is the scheme's usual one.
 std::string authority_of(const std::string& address) {
-  Url url;
-  return url.go_to(address) ? url.authority() : "";
+  CurlUrl url;
+  if (!url.go_to(address)) return "";
+  const std::string port = url.part(CURLUPART_PORT), host = to_lower(url.part(CURLUPART_HOST));
+  const bool is_usual = port.empty() || port == (url.part(CURLUPART_SCHEME) == "https" ? "443" : "80");
+  return is_usual ? host : host + ":" + port;
 }
 
 bool is_redirect(const Answer& answer) {
@@ -77,14 +58,14 @@ std::chrono::seconds wanted_pause(const Answer& answer) {
 }
 
 Result<std::string> redirect_target(const std::string& url, const std::string& location) {
-  Url place;
+  CurlUrl place;
   const bool was_plain = place.go_to(url) && place.part(CURLUPART_SCHEME) == "http";
   if (!place.go_to(location)) return fail(Errc::kInvalidArgument, "it redirects to a malformed address");
   const std::string scheme = place.part(CURLUPART_SCHEME);
   if (scheme == "https" || (scheme == "http" && was_plain)) return place.part(CURLUPART_URL);
   return fail(Errc::kInvalidArgument,
               fmt::format("it redirects to {}://{}, which is not HTTPS; correct that server or its proxy",
-                          scheme, place.authority()));
+                          scheme, authority_of(place.part(CURLUPART_URL))));
 }
 
 Result<Answer> exchange_with_redirects(Connection& connection, Request request, Deadline deadline) {

@@ -3,57 +3,62 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 
+#include "curl_url.h"
+#include "tributary/base/assert.h"
 #include "tributary/base/percent_decoding.h"
 
 namespace tributary::http {
-namespace {
 
-constexpr std::string_view kUnreserved = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.~";
-
-std::string encode(std::string_view text, std::string_view also_kept = "") {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
+std::string encode_component(std::string_view text) {
+  constexpr size_t kPiece = 1 << 20;  // libcurl refuses more than 8 MB
   std::string encoded;
-  encoded.reserve(text.size());
-  const auto is_kept = [&](char c) {
-    return kUnreserved.find(c) != std::string_view::npos || also_kept.find(c) != std::string_view::npos;
-  };
-  for (const char c : text) {
-    if (is_kept(c)) {
-      encoded += c;
-    } else {
-      const auto byte = static_cast<uint8_t>(c);
-      encoded += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
-    }
+  for (size_t at = 0; at < text.size(); at += kPiece) {
+    char* const piece =
+        curl_easy_escape(nullptr, &text[at], static_cast<int>(std::min(kPiece, text.size() - at)));
+    TRIBUTARY_ASSERT(piece != nullptr);
+    encoded += piece;
+    curl_free(piece);
   }
   return encoded;
 }
 
-}  // namespace
-
-std::string encode_component(std::string_view text) { return encode(text); }
-std::string encode_path(std::string_view path) { return encode(path, "/"); }
+std::string encode_path(std::string_view path) {
+  return boost::replace_all_copy(encode_component(path), "%2F", "/");
+}
 
 std::string encode_query(const Parameters& parameters) {
   std::vector<std::string> encoded;
   encoded.reserve(parameters.size());
-  for (const auto& [name, value] : parameters) encoded.push_back(encode(name) + '=' + encode(value));
+  for (const auto& [name, value] : parameters)
+    encoded.push_back(encode_component(name) + '=' + encode_component(value));
   std::ranges::sort(encoded);
   return fmt::format("{}", fmt::join(encoded, "&"));
 }
 
 std::optional<std::string> decode_uri(std::string_view text, char for_plus) {
-  PercentDecoded decoded = decode_percents(text, for_plus);
-  return decoded.is_well_formed ? std::optional(std::move(decoded.text)) : std::nullopt;
+  std::string spaced(text);
+  std::ranges::replace(spaced, '+', for_plus);
+  std::string decoded = decode_percents(spaced);
+  const auto escapes = static_cast<size_t>(std::ranges::count(text, '%'));
+  if (decoded.size() + 2 * escapes != text.size()) return std::nullopt;  // each shrinks from 3 bytes to 1
+  return decoded;
+}
+
+std::optional<Url> parse_url(const std::string& text) {
+  CurlUrl parts;
+  if (!parts.go_to(text)) return std::nullopt;
+  Url url{{parts.part(CURLUPART_SCHEME), ""}, parts.part(CURLUPART_PATH), parts.part(CURLUPART_QUERY)};
+  if (url.scheme != "http" && url.scheme != "https") return std::nullopt;
+  for (const CURLUPart part : {CURLUPART_PATH, CURLUPART_QUERY, CURLUPART_FRAGMENT}) parts.remove(part);
+  url.host = parts.part(CURLUPART_URL).substr(url.origin().size());
+  url.host.pop_back();  // the '/' of the empty path
+  return url.host.find('@') == std::string::npos ? std::optional(url) : std::nullopt;
 }
 
 Result<Origin> parse_origin(const std::string& address) {
-  const size_t colon = std::min(address.find("://"), address.size());
-  Origin origin{address.substr(0, colon), address.substr(std::min(colon + 3, address.size()))};
-  if (origin.host.ends_with('/')) origin.host.pop_back();
-  const bool is_known = origin.scheme == "http" || origin.scheme == "https";
-  if (is_known && !origin.host.empty() && origin.host.find_first_of("/?#@ ") == std::string::npos)
-    return origin;
+  if (const auto url = parse_url(address); url && url->path == "/" && url->query.empty()) return Origin(*url);
   return fail(Errc::kInvalidArgument, fmt::format("'{}' is not of the form http(s)://host[:port]", address));
 }
 

@@ -226,8 +226,7 @@ std::vector<std::string> claim_texts(const nlohmann::json& claims, std::string_v
 
 bool is_protected_url(std::string_view url) {
   if (!std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~' && c != '#'; })) return false;
-  const auto origin =
-      http::parse_origin(std::string(url.substr(0, url.find_first_of("/?", url.find("//") + 2))));
+  const auto origin = http::parse_url(std::string(url));
   return origin && (origin->scheme == "https" || is_loopback(split_address(origin->host).host));
 }
 

@@ -18,9 +18,7 @@ Result<ProviderAddress> ProviderAddress::of(const config::SecuritySettings& sett
   if (url.starts_with("file:")) {
     ProviderAddress file;
     file.path_ = url.substr(url.starts_with("file://") ? 7 : 5);
-    // A '+' in a path is no space.
-    if (file.path_.find('+') == std::string::npos)
-      file.path_ = http::decode_uri(file.path_).value_or(file.path_);
+    file.path_ = http::decode_uri(file.path_, '+').value_or(file.path_);
     return file;
   }
   if (!of_url(url, ""))
@@ -40,13 +38,13 @@ Result<ProviderAddress> ProviderAddress::of(const config::SecuritySettings& sett
 }
 
 Result<ProviderAddress> ProviderAddress::of_url(const std::string& url, const std::string& ca_file) {
+  const auto parts = http::parse_url(url);
+  if (!parts)
+    return fail(Errc::kInvalidArgument, "the identity provider's URL must be http(s)://HOST[:PORT]/PATH");
   ProviderAddress address;
-  const size_t query = std::min(url.find('?'), url.size());
-  const size_t path = std::min(url.find('/', url.find("//") + 2), query);
-  address.origin_ = url.substr(0, path);
-  address.path_ = url.substr(path, query - path);
-  address.query_ = url.substr(std::min(query + 1, url.size()));
-  TRIBUTARY_TRY(http::parse_origin(address.origin_));
+  address.origin_ = parts->origin();
+  address.path_ = parts->path;
+  address.query_ = parts->query;
   if (ca_file.empty()) return address;
   address.options_.ca_file = ca_file;
   TRIBUTARY_ASSIGN(address.authorities_, read_whole(ca_file));
@@ -61,7 +59,7 @@ std::string ProviderAddress::fingerprint() const {
 
 Result<std::string> ProviderAddress::read_file() const {
   TRIBUTARY_ASSIGN(const std::string bytes, read_whole(path_));
-  return decode_text(as_bytes(bytes));
+  return decode_file(path_, bytes);
 }
 
 Result<std::string> ProviderAddress::get(const std::atomic<bool>& cancelled,

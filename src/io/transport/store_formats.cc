@@ -68,7 +68,7 @@ Result<StoreEntries> decode_store(std::string_view bytes, const StoreAccess& acc
     if (auto bundle = decode_pkcs7(bytes)) return StoreEntries{{}, *std::move(bundle)};
     return decode_pkcs12(bytes, access);
   }
-  const Result<std::string> text = decode_text(as_bytes(bytes));
+  const Result<std::string> text = decode_commented_text(as_bytes(bytes));
   if (text && text->find("-----BEGIN ") != std::string::npos) return decode_pem(*text, access);
   return fail(Errc::kCorruption, "is neither PEM nor PKCS12 nor JKS");
 }

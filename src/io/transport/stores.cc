@@ -55,7 +55,7 @@ std::string secret_file(const SecuritySettings& settings, std::string_view key) 
 Result<std::string> read_secret_file(const std::string& path) {
   constexpr std::string_view kBlanks = " \t\r\n\f\v";
   TRIBUTARY_ASSIGN(const std::string bytes, read_store_file(path));
-  TRIBUTARY_ASSIGN(std::string text, decode_text(as_bytes(bytes)));
+  TRIBUTARY_ASSIGN(std::string text, decode_file(path, bytes));
   text.erase(text.find_last_not_of(kBlanks) + 1);
   return text.erase(0, text.find_first_not_of(kBlanks));
 }

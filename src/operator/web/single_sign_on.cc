@@ -9,6 +9,7 @@
 #include "tributary/base/mutex.h"
 #include "tributary/base/text.h"
 #include "tributary/crypto/scram.h"
+#include "tributary/http/uri.h"
 #include "tributary/sasl/open_id.h"
 
 namespace tributary::web {
@@ -158,9 +159,7 @@ class CookieSignOn final : public SingleSignOn {
                        admin::Seal("name").code_of("", settings_.url).substr(0, 8));
   }
   bool is_secure() const { return settings_.url.starts_with("https:"); }
-  std::string path() const {
-    return settings_.url.substr(settings_.url.find('/', settings_.url.find("//") + 2));
-  }
+  std::string path() const { return http::parse_url(settings_.url).value().path; }
 
   // With SameSite=Strict, a browser would hold them back on its way from the provider.
   void set_cookie(admin::HttpResponse& response, const std::string& name, std::string_view value,

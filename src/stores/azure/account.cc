@@ -17,17 +17,15 @@ Result<Account> find_account(const ClientOptions& options, const Credentials& cr
     return fail(Errc::kInvalidArgument,
                 "no storage account is configured: set tributary.archive.azure.account");
   if (endpoint.empty()) endpoint = fmt::format("https://{}.blob.core.windows.net", name);
-  if (endpoint.ends_with('/')) endpoint.pop_back();
-  const size_t slash = std::min(endpoint.find('/', endpoint.find("://") + 3), endpoint.size());
-  const auto origin = http::parse_origin(endpoint.substr(0, slash));
-  const std::string path = endpoint.substr(slash);
+  auto url = http::parse_url(endpoint);
   // The error does not show the endpoint, which may have a signature in it.
-  if (!origin || http::encode_path(path) != path)
+  if (!url || !url->query.empty() || http::encode_path(url->path) != url->path)
     return fail(Errc::kInvalidArgument,
                 "the blob endpoint is not of the form http(s)://host[:port][/account]");
+  if (url->path.ends_with('/')) url->path.pop_back();
   const std::string in_endpoint =
-      path.empty() ? origin->host.substr(0, origin->host.find('.')) : path.substr(1);
-  return Account{name.empty() ? in_endpoint : name, origin->scheme + "://" + origin->host, path};
+      url->path.empty() ? url->host.substr(0, url->host.find('.')) : url->path.substr(1);
+  return Account{name.empty() ? in_endpoint : name, url->origin(), url->path};
 }
 
 std::string shared_key_authorization(const http::Request& request, const http::Parameters& query,

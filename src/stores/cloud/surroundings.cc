@@ -21,9 +21,8 @@ std::string Surroundings::variable(const std::string& name) const {
 Result<std::string> Surroundings::text_of(const std::string& path) const {
   const auto bytes = read_file(path);
   if (!bytes) return fail(Errc::kInvalidArgument, bytes.error().message);
-  const auto text = decode_text(as_bytes(*bytes));
-  if (!text) return fail(Errc::kInvalidArgument, path + ": " + text.error().message);
-  return std::string(trim(*text));
+  TRIBUTARY_ASSIGN(const std::string text, decode_file(path, *bytes, decode_commented_text));
+  return std::string(trim(text));
 }
 
 Surroundings real_surroundings() { return {real_variable, read_whole}; }

@@ -57,7 +57,7 @@ Result<cloud::SignedRequest> JsonApi::request_for(const cloud::Call& call, cloud
   TRIBUTARY_ASSIGN(const http::Origin origin, http::parse_origin(options_.endpoint));
   TRIBUTARY_ASSIGN(const cloud::Token token, tokens_.get(now));
   http::Request request = cloud::plain_request(call);
-  request.origin = origin.scheme + "://" + origin.host;
+  request.origin = origin.origin();
   request.path = fmt::format("/storage/v1/b/{}/o", http::encode_component(options_.bucket));
   request.query = http::encode_query(query_for(call));
   request.headers["authorization"] = "Bearer " + token.text;

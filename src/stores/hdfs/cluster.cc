@@ -4,6 +4,7 @@
 
 #include "node_error.h"
 #include "tributary/base/text.h"
+#include "tributary/base/text_input.h"
 #include "tributary/base/whole_file.h"
 
 namespace tributary::hdfs {
@@ -12,9 +13,9 @@ namespace {
 constexpr std::string_view kTokenParameter = "delegation=";
 
 Result<std::string> read_token(const std::string& path) {
-  const auto text = read_whole(path);
-  if (!text) return fail(Errc::kInvalidArgument, text.error().message);
-  std::string token(trim(*text));
+  const auto bytes = read_whole(path);
+  if (!bytes) return fail(Errc::kInvalidArgument, bytes.error().message);
+  std::string token(trim(decode_text(as_bytes(*bytes)).value_or("")));  // Hadoop's own token files are binary
   const bool is_token = !token.empty() && http::encode_path(token) == token;
   if (!is_token)
     return fail(
@@ -77,7 +78,7 @@ Result<http::Answer> Cluster::ask(const Operation& operation, http::Deadline dea
     const size_t node = (first + tried) % count;
     const auto address = http::parse_origin(options_.name_nodes[node]);
     if (!address) return fail(address.error().code, "the name node " + address.error().message);
-    request.origin = address->scheme + "://" + address->host;
+    request.origin = address->origin();
     auto answer = exchange(request, "name node " + request.origin, deadline);
     if (answer || answer.error().code != Errc::kIo) {
       active_ = node;
@@ -89,7 +90,7 @@ Result<http::Answer> Cluster::ask(const Operation& operation, http::Deadline dea
 }
 
 Status Cluster::upload(const std::string& address, ByteView content, http::Deadline deadline) {
-  const std::string node = address.substr(0, address.find('/', address.find("://") + 3));
+  const std::string node = http::parse_url(address).value_or(http::Url{}).origin();
   TRIBUTARY_TRY(exchange(upload_request(address, content, options_.kerberos), "data node " + node, deadline));
   return {};
 }

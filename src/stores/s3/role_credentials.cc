@@ -84,7 +84,7 @@ Result<std::string> ask_for_keys(const RoleServices& services, const cloud::Surr
   TRIBUTARY_ASSIGN(const http::Origin machine, http::parse_origin(machine_service(services, surroundings)));
   const std::string needs_token =
       aws_setting(surroundings, "AWS_EC2_METADATA_V1_DISABLED", "ec2_metadata_v1_disabled");
-  return ask_machine(machine.scheme + "://" + machine.host, to_lower(needs_token) == "true");
+  return ask_machine(machine.origin(), to_lower(needs_token) == "true");
 }
 
 Result<Credentials> parse_role_keys(const std::string& text) {

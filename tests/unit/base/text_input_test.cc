@@ -47,21 +47,24 @@ std::string decoded(std::string_view bytes) {
 TEST(TextInput, Utf8Mark_IsDropped) {
   EXPECT_EQ(decoded("\xEF\xBB\xBFnode.id=1\r\n"), "node.id=1\r\n");
   EXPECT_EQ(decoded("\xEF\xBB\xBF"), "");
-  EXPECT_EQ(decoded("\xEF\xBB"), "\xEF\xBB");
 }
 
-TEST(TextInput, Utf16WithoutMark_IsRecognisedByItsAsciiStart) {
-  for (const bool big : {false, true}) {
-    EXPECT_EQ(decoded(to_bytes(u"# Zone für 日本\n", big)), "# Zone für 日本\n");
-    EXPECT_EQ(decoded(to_bytes(u"a\n", big)), "a\n");
-  }
-}
-
-TEST(TextInput, OtherBytes_PassUnchanged) {
+TEST(TextInput, OtherEncodings_AreRefusedWithTheLine) {
   for (const std::string& bytes :
-       {""s, "\0"s, "a"s, "a\0"s, "\0a"s, "a\0b"s, "a\0bc\0d\0e"s, "\xFF"s, "\xFE"s, "caf\xE9"s,
-        "\0\0\0\5value"s, "\n\0\n\0\n\0\n\0"s, "a\0b\0c\0\1\0"s})
-    EXPECT_EQ(decoded(bytes), bytes);
+       {to_bytes(u"a: b\n", false), to_bytes(u"a: b\n", true), "\xFF\xFE\0\0a\0\0\0"s})
+    EXPECT_EQ(decoded(bytes),
+              "error: line 1 contains a NUL character, so this is binary, UTF-32, or UTF-16 without a byte "
+              "order mark; save it as UTF-8");
+  EXPECT_EQ(decoded("a\r\n\r\ncaf\xE9"), "error: line 3 is not valid UTF-8; save the file as UTF-8");
+  EXPECT_EQ(decode_file("f", "\xEF\xBB").error().message,
+            "f: line 1 is not valid UTF-8; save the file as UTF-8");
+  EXPECT_EQ(decode_commented_text(as_bytes("# caf\xE9\n"s)), "# caf\xE9\n");
+}
+
+TEST(TextInput, StreamWithoutAMark_PassesUnchanged) {
+  Random random(1);
+  for (const std::string& bytes : {""s, "\0"s, "a\0b\0c\0d\0"s, "\xFF"s, "\xFE"s, "\xEF\xBB"s, "caf\xE9"s})
+    EXPECT_EQ(decode_in_pieces(bytes, 2, random), bytes);
 }
 
 TEST(TextInput, MalformedUtf16_NamesTheByte) {
@@ -110,7 +113,7 @@ TEST(TextInput, AnyBytes_GiveTheSameInAnyPieces) {
     Random random(seed);
     std::string bytes;
     for (uint64_t left = random.below(24); left > 0; --left) bytes += kLikely[random.below(kLikely.size())];
-    const auto whole = decode_text(as_bytes(bytes));
+    const auto whole = decode_in_pieces(bytes, SIZE_MAX / 2, random);
     const auto pieces = decode_in_pieces(bytes, 1 + random.below(5), random);
     ASSERT_EQ(whole.has_value(), pieces.has_value());
     EXPECT_TRUE(whole ? *whole == *pieces : whole.error().message == pieces.error().message);

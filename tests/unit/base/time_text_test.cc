@@ -39,6 +39,9 @@ TEST(Timestamp, Printed_ReadsBack) {
     EXPECT_EQ(parse_timestamp(to_rfc3339(time), 0), time);
   }
   EXPECT_EQ(to_rfc3339(1'577'934'245'250), "2020-01-02T03:04:05.250Z");
+  EXPECT_EQ(to_rfc3339(-1), "1969-12-31T23:59:59.999Z");
+  EXPECT_EQ(to_rfc3339(INT64_MAX), "9999-12-31T23:59:59.999Z");
+  EXPECT_EQ(to_rfc3339(INT64_MIN), "0000-01-01T00:00:00.000Z");
 }
 
 }  // namespace

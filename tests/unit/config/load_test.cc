@@ -89,32 +89,50 @@ TEST(Load, FileAsWindowsSavesIt_MeansTheSame) {
 
 TEST(Load, FileInUtf16_IsReadAsYamlAndRefusedAsProperties) {
   FakeMachine machine;
-  for (const size_t mark : {0, 2}) {
-    const LoadResult yaml = machine.yaml(in_utf16("node.id: 7\r\nbroker.rack: r1\r\n").substr(mark));
-    EXPECT_EQ(errors_of(yaml), "");
-    EXPECT_EQ(yaml.values.get_string("broker.rack"), "r1");
-    EXPECT_EQ(errors_of(machine.properties(in_utf16("node.id=7\r\n").substr(mark))),
-              "t.properties: the file is UTF-16, which Kafka's tools cannot read; save it as UTF-8\n");
-  }
+  const LoadResult yaml = machine.yaml(in_utf16("node.id: 7\r\nbroker.rack: r1\r\n"));
+  EXPECT_EQ(errors_of(yaml), "");
+  EXPECT_EQ(yaml.values.get_string("broker.rack"), "r1");
+  EXPECT_EQ(errors_of(machine.properties(in_utf16("node.id=7\r\n"))),
+            "t.properties: the file is UTF-16, which Kafka's tools cannot read; save it as UTF-8\n");
+  EXPECT_THAT(errors_of(machine.yaml(in_utf16("node.id: 7\r\n").substr(2))),
+              testing::HasSubstr("UTF-16 without a byte order mark"));
 }
 
 TEST(Load, WhatIsNoText_IsRefused) {
   FakeMachine machine;
   const std::string binary("node.id=7\nlog\0dir=x\n", 20);
-  EXPECT_EQ(errors_of(machine.properties(binary)),
-            "t.properties: line 2 contains a NUL character; save the file as UTF-8 text\n");
+  EXPECT_THAT(errors_of(machine.properties(binary)),
+              testing::StartsWith("t.properties: line 2 contains a NUL character"));
   EXPECT_EQ(errors_of(machine.yaml("\xFF\xFE"
                                    "abc")),
             "t.yaml: the text is UTF-16 and ends within a character, at byte 4\n");
 }
 
-TEST(Load, Latin1_IsReadWithAWarning) {
+TEST(Load, Latin1_IsSkippedInCommentsAndRefusedInValues) {
   FakeMachine machine;
   for (const LoadResult& result :
-       {machine.properties("broker.rack=Z\xFCrich\n"), machine.yaml("broker.rack: Z\xFCrich\n")}) {
+       {machine.properties("# f\xFCr Z\xFC\nbroker.rack=Zürich\n"),
+        machine.yaml("# f\xFCr Z\xFC\nbroker.rack: Zürich # \xE4\nnode.id: 1\n")}) {
+    EXPECT_EQ(errors_of(result), "");
     EXPECT_EQ(result.values.get_string("broker.rack"), "Zürich");
-    EXPECT_EQ(result.warnings.size(), 1u);
   }
+  EXPECT_EQ(errors_of(machine.properties("\nbroker.rack=Z\xFCrich\n")),
+            "t.properties: line 2 is not valid UTF-8; save the file as UTF-8\n");
+  EXPECT_EQ(errors_of(machine.yaml("\nbroker.rack: Z\xFCrich\n")),
+            "t.yaml:2:14: the text is not valid UTF-8; save the file as UTF-8\n");
+}
+
+TEST(Load, SecretFileInLatin1_IsRefusedWithItsName) {
+  FakeMachine machine;
+  machine.files["secret"] = "p\xE4ss\n";
+  EXPECT_THAT(errors_of(machine.yaml("ssl.key.password_file: secret\n")),
+              testing::HasSubstr("secret: line 1 is not valid UTF-8"));
+}
+
+TEST(Properties, EscapedSurrogatePair_IsOneCharacter) {
+  FakeMachine machine;
+  EXPECT_EQ(machine.properties("broker.rack=\\ud83d\\uDE00\\u00e4\\u0041").values.get_string("broker.rack"),
+            "😀äA");
 }
 
 TEST(Load, Sources_WinInOrder) {

@@ -168,15 +168,17 @@ TEST(ValueSchema, WhatReadersCouldRefuse_IsLeftOutOfTheFile) {
 TEST(ValueSchema, FilesAsEditorsSaveThem_AreRead) {
   const std::string latin1 =
       "{\"type\": \"record\",\r\n\"name\": \"V\", \"doc\": \"\xe4\", \"fields\": []}\r\n";
-  std::string utf8 = latin1, little = "\xff\xfe", big;
+  std::string utf8 = latin1, little = "\xff\xfe", big = "\xfe\xff";
   utf8.replace(utf8.find('\xe4'), 1, "ä");
   for (const char c : latin1) {
     little += {c, '\0'};
     big += {'\0', c};
   }
-  for (const std::string& file : {latin1, "\xef\xbb\xbf" + utf8, little, big})
+  for (const std::string& file : {utf8, "\xef\xbb\xbf" + utf8, little, big})
     EXPECT_EQ(schema::read_schema_file(file).value().text,
               R"({"type":"record","name":"V","doc":"ä","fields":[]})");
+  EXPECT_THAT(schema::read_schema_file(latin1).error().message,
+              testing::HasSubstr("line 2 is not valid UTF-8"));
 }
 
 TEST(JsonEncoder, MissingFields_GetTheirDefaultOrNull) {

@@ -33,6 +33,10 @@ TEST(MetadataHash, IsKafkas) {
   EXPECT_EQ(hash_topics({}), 0);
 }
 
+TEST(MetadataHash, RackBeyondTheBasicPlane_CountsAsASurrogatePair) {
+  EXPECT_EQ(hash_topic(kMetadataTopicId, "t", {{"日😀"}}), -2414582929652068548);
+}
+
 TEST_F(ConsumerGroupTest, Partitions_MoveOnlyAfterTheyAreRevoked_AlsoAcrossCoordinators) {
   beat(a);
   EXPECT_EQ(a.epoch, 2);

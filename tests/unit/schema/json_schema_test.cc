@@ -70,6 +70,18 @@ TEST(JsonSchema, FollowsPointersIdsAnchorsAndImports) {
   EXPECT_EQ(fault(schema, "[1,null,1]"), "#/2: 1 is not of the type boolean");
 }
 
+// Stored schemas have such names. By RFC 3986, the first two would be the same, and the third no URI.
+TEST(JsonSchema, KeepsReferencesThatAreNoAbsoluteUris) {
+  const SchemaPtr schema = parsed(
+      "{" + kNewest + "'prefixItems':[{'$ref':'../a'},{'$ref':'a'},{'$ref':'my schema#/$defs/100% ü'}]}",
+      {{"../a", parsed("{'type':'null'}")},
+       {"a", parsed("{'type':'integer'}")},
+       {"my schema", parsed("{'$defs':{'100% ü':{'type':'boolean'}}}")}});
+  EXPECT_EQ(fault(schema, "[null,1,true]"), "");
+  EXPECT_EQ(fault(schema, "[1]"), "#/0: 1 is not of the type null");
+  EXPECT_EQ(fault(schema, "[null,1,1]"), "#/2: 1 is not of the type boolean");
+}
+
 TEST(JsonSchema, ValidatesByTheRulesOfEachDraft) {
   for (const auto& [schema, good, bad] : std::vector<std::array<std::string, 3>>{
            {"'$schema':'http://json-schema.org/draft-04/schema#','minimum':1,'exclusiveMinimum':true", "2",

@@ -100,6 +100,17 @@ TEST(Compression, GzipLevel_IsChecked) {
   EXPECT_TRUE(compress(Codec::kGzip, {}, out, 9));
 }
 
+// Consumers refuse these, so a batch that has them would block its partition.
+TEST(Compression, ReservedFlagOfGzip_IsRefused) {
+  constexpr size_t kFlags = 3;
+  for (const uint8_t flag : {0x20, 0x40, 0x80}) {
+    std::vector<uint8_t> packed, plain;
+    ASSERT_TRUE(compress(Codec::kGzip, text_like(1000, 7), packed));
+    packed[kFlags] |= flag;
+    EXPECT_FALSE(decompress(Codec::kGzip, packed, plain, kMebibyte));
+  }
+}
+
 TEST(Compression, HigherLevel_IsSmaller) {
   const auto data = text_like(100'000, 6);
   for (const auto& [codec, low, high] :

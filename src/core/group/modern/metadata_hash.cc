@@ -4,7 +4,7 @@
 #include <xxhash.h>
 
 #include <algorithm>
-#include <bit>
+#include <boost/nowide/utf/convert.hpp>
 #include <string>
 
 #include "tributary/base/bytes.h"
@@ -14,16 +14,7 @@ namespace tributary::group {
 namespace {
 
 std::u16string to_utf16(std::string_view text) {
-  std::u16string units;
-  for (size_t at = 0; at < text.size();) {
-    const auto first = static_cast<uint8_t>(text[at++]);
-    const int length = std::countl_one(first);
-    uint32_t point = first & (0x7fu >> length);
-    for (int i = 1; i < length && at < text.size(); ++i) point = point << 6 | (text[at++] & 0x3f);
-    if (point > 0xffff) units += static_cast<char16_t>(0xd800 + ((point - 0x10000) >> 10));
-    units += static_cast<char16_t>(point > 0xffff ? 0xdc00 + (point & 0x3ff) : point);
-  }
-  return units;
+  return boost::nowide::utf::convert_string<char16_t>(text.data(), text.data() + text.size());
 }
 
 // Lays out values as the library hash4j does: little-endian, and a string before its length.

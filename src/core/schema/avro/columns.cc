@@ -140,8 +140,7 @@ Result<std::unique_ptr<Columns>> columns_of(const Node& root, const Seeker& seek
 }  // namespace avro
 
 Result<formats::ValueSchema> read_schema_file(std::string_view bytes) {
-  TRIBUTARY_ASSIGN(std::string text, decode_text(as_bytes(bytes)));
-  if (!is_utf8(text)) text = as_text(formats::latin1_to_utf8(as_bytes(text)));
+  TRIBUTARY_ASSIGN(const std::string text, decode_text(as_bytes(bytes)));
   // The rows add levels, and their schema must still be readable.
   constexpr size_t kDeepestOfValues = 400;
   const auto json = avro::read_tree(text, kDeepestOfValues);

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "tributary/base/hex.h"
 #include "tributary/formats/avro_encoding.h"
 #include "tributary/schema/numbers.h"
 
@@ -96,9 +97,7 @@ FieldValue decimal_value(std::string_view bytes, int32_t scale, std::forward_lis
 std::string_view bytes_text(const Node& type, std::string_view bytes, std::forward_list<std::string>& texts) {
   if (type.logical != Logical::kUuid)
     return is_ascii(bytes) ? bytes : texts.emplace_front(as_text(formats::latin1_to_utf8(as_bytes(bytes))));
-  std::string& text = texts.emplace_front(fmt::format("{:02x}", fmt::join(as_bytes(bytes), "")));
-  for (const size_t place : {8, 13, 18, 23}) text.insert(place, "-");
-  return text;
+  return texts.emplace_front(to_uuid_text(bytes));
 }
 
 struct ValueWriter {

@@ -37,11 +37,9 @@ size_t append_compact(std::string_view text, std::string& out) {
 }
 
 Result<Json> read_limited(std::string_view bytes, size_t levels, std::string& compact) {
-  TRIBUTARY_ASSIGN(const std::string text, decode_text(as_bytes(bytes)));
+  TRIBUTARY_ASSIGN(const std::string text, decode_commented_text(as_bytes(bytes)));
   if (append_compact(text, compact) > levels)
     return fail(Errc::kTooLarge, fmt::format("the JSON has more than {} levels of brackets", levels));
-  if (text.find('\0') != std::string::npos)  // the parser would take it for the end
-    return fail(Errc::kInvalidArgument, "invalid JSON: it has a zero byte");
   return parse_json(text);
 }
 

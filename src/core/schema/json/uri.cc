@@ -39,7 +39,7 @@ std::string document_at(std::string_view base, std::string_view reference) {
 Address resolve(std::string_view base, std::string_view reference) {
   const size_t hash = reference.find('#');
   return {document_at(base, reference.substr(0, hash)),
-          hash == kNowhere ? "" : decode_percents(reference.substr(hash + 1), '+').text};
+          hash == kNowhere ? "" : decode_percents(reference.substr(hash + 1))};
 }
 
 std::vector<std::string> steps_of(std::string_view pointer) {

@@ -24,7 +24,7 @@ std::string escape(std::string_view text, bool is_key) {
 }  // namespace
 
 Result<Properties> parse_properties(std::string_view bytes) {
-  TRIBUTARY_ASSIGN(const std::string decoded, decode_text(as_bytes(bytes)));
+  TRIBUTARY_ASSIGN(const std::string decoded, decode_commented_text(as_bytes(bytes)));
   Properties properties;
   for (Property& one : tributary::parse_properties(decoded)) properties[one.key] = std::move(one.value);
   return properties;

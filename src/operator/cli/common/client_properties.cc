@@ -56,10 +56,10 @@ Status refuse_unsupported_properties(const ClientProperties& properties) {
 // librdkafka takes a directory of authorities, too.
 Result<std::string> read_pem_files(const std::string& path) {
   std::error_code error;
-  if (!std::filesystem::is_directory(path, error)) return read_text_file(path);
+  if (!std::filesystem::is_directory(path, error)) return read_text_file(path, decode_commented_text);
   std::string all;
   for (const auto& file : std::filesystem::directory_iterator(path, error)) {
-    const std::string text = read_text_file(file.path()).value_or("");
+    const std::string text = read_text_file(file.path(), decode_commented_text).value_or("");
     if (text.find("CERTIFICATE-----") != std::string::npos) all += text + "\n";
   }
   if (all.empty()) return fail(Errc::kInvalidArgument, fmt::format("{} contains no certificate", path));
@@ -186,11 +186,12 @@ ClientProperties parse_client_properties(std::string_view text) {
 }
 
 Result<ClientProperties> read_client_properties(const std::string& path) {
-  TRIBUTARY_ASSIGN(const std::string text, read_text_file(path));
-  std::vector<Property> lines = parse_properties(text);
-  if (const Status resolved = config::resolve_providers(lines, config::real_surroundings()); !resolved)
-    return fail(Errc::kInvalidArgument, fmt::format("{}: {}", path, resolved.error().message));
-  return to_client_properties(std::move(lines));
+  TRIBUTARY_ASSIGN(const std::string text, read_text_file(path, decode_commented_text));
+  auto lines = parse_utf8_properties(text);
+  const Status read =
+      lines ? config::resolve_providers(*lines, config::real_surroundings()) : tl::unexpected(lines.error());
+  if (!read) return fail(Errc::kInvalidArgument, fmt::format("{}: {}", path, read.error().message));
+  return to_client_properties(*std::move(lines));
 }
 
 std::string to_text(const ClientProperties& properties) {

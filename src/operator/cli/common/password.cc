@@ -5,6 +5,7 @@
 #include <termios.h>
 
 #include "tributary/base/descriptor.h"
+#include "tributary/base/text.h"
 #include "tributary/client/interrupt.h"
 #include "tributary/ops/text_file.h"
 
@@ -31,6 +32,8 @@ Result<std::string> read_one_line(int descriptor) {
 Result<std::string> password_in(std::string text, std::string_view where) {
   text.resize(std::min(text.find_first_of("\r\n"), text.size()));
   if (text.empty()) return fail(Errc::kInvalidArgument, fmt::format("the password {} is empty", where));
+  if (!is_utf8(text))
+    return fail(Errc::kInvalidArgument, fmt::format("the password {} is not valid UTF-8", where));
   return text;
 }
 

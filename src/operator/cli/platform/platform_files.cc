@@ -87,7 +87,7 @@ Status report_secrets(Session& session, const PlatformOptions& options,
 }  // namespace
 
 Result<platform::Description> read_description(Session& session, const PlatformOptions& options) {
-  TRIBUTARY_ASSIGN(const std::string text, read_text_file(options.file));
+  TRIBUTARY_ASSIGN(const std::string text, read_text_file(options.file, decode_commented_text));
   auto description = platform::parse_description(options.file, text);
   if (description) {
     for (const auto& [where, cause] : description->warnings)

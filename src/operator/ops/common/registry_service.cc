@@ -1,5 +1,7 @@
 #include "common/registry_service.h"
 
+#include <re2/re2.h>
+
 #include "tributary/base/text.h"
 #include "tributary/http/connection.h"
 #include "tributary/http/uri.h"
@@ -32,21 +34,18 @@ class ForeignRegistry final : public schema::Service {
  private:
   // The URL may have a password, so no message shows it.
   Result<http::Request> request_at(std::string_view url) const {
-    const std::string_view scheme = url.starts_with("https://") ? "https://" : "http://";
-    std::string_view host = url.substr(std::min(url.size(), scheme.size()));
-    const std::string_view path = host.substr(std::min(host.size(), host.find('/')));
-    host.remove_suffix(path.size());
-    std::optional<std::string> login = login_;
-    if (const size_t at = host.rfind('@'); at != std::string_view::npos) {
-      login = http::decode_uri(host.substr(0, at), '+');
-      host.remove_prefix(at + 1);
-    }
-    if (!url.starts_with(scheme) || host.empty() || !login ||
-        path.find_first_of("@?#") != std::string_view::npos)
+    // Unlike libcurl, this allows an '@' in the password.
+    static const re2::RE2 kLogin("^(https?://)([^/]*)@");
+    std::string address(url), scheme, written;
+    const bool has_login = re2::RE2::PartialMatch(address, kLogin, &scheme, &written);
+    re2::RE2::Replace(&address, kLogin, scheme);
+    const auto login = has_login ? http::decode_uri(written, '+') : login_;
+    const auto parts = http::parse_url(address);
+    if (!login || !parts || address.find_first_of("@?#") != std::string::npos)
       return fail(Errc::kInvalidArgument,
                   "the URL of the schema registry must be http(s)://[NAME:PASSWORD@]HOST[:PORT][/PATH]");
-    http::Request request{.origin = fmt::format("{}{}", scheme, host),
-                          .path = std::string(path.substr(0, path.find_last_not_of('/') + 1)),
+    http::Request request{.origin = parts->origin(),
+                          .path = parts->path.substr(0, parts->path.find_last_not_of('/') + 1),
                           .headers = {{"accept", kRegistryMediaType}, {"content-type", kRegistryMediaType}},
                           .largest_answer = kLongestRegistryAnswer};
     if (!login->empty()) request.headers["authorization"] = "Basic " + to_base64(*login);

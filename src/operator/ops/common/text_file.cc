@@ -8,11 +8,9 @@
 #include <iostream>
 #include <sstream>
 
-#include "tributary/base/text_input.h"
-
 namespace tributary::ops {
 
-Result<std::string> read_text_file(const std::string& path) {
+Result<std::string> read_text_file(const std::string& path, DecodeText decode) {
   std::ifstream file;
   if (path != "-") file.open(path, std::ios::binary);
   std::istream& in = path == "-" ? std::cin : file;
@@ -20,9 +18,7 @@ Result<std::string> read_text_file(const std::string& path) {
   if (in && in.peek() != std::istream::traits_type::eof()) bytes << in.rdbuf();
   if ((path != "-" && !file.is_open()) || in.bad())
     return fail(Errc::kInvalidArgument, fmt::format("cannot read {}: {}", path, std::strerror(errno)));
-  auto text = decode_text(as_bytes(bytes.str()));
-  if (!text) return fail(Errc::kInvalidArgument, fmt::format("{}: {}", path, text.error().message));
-  return text;
+  return decode_file(path, bytes.str(), decode);
 }
 
 }  // namespace tributary::ops

@@ -1,6 +1,7 @@
 #include "common/typed_time.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 
@@ -12,81 +13,30 @@
 namespace tributary::ops {
 namespace {
 
-constexpr int64_t kMsPerMinute = 60'000, kMsPerDay = 86'400'000;
-
-// Reads a time from left to right. The text is in lower case.
-class TimeScanner {
- public:
-  explicit TimeScanner(std::string_view text) : rest_(text) {}
-
-  std::optional<TimestampMs> scan(TimestampMs now) {
-    const std::optional<int> days_ago = take("today") ? 0 : take("yesterday") ? 1 : std::optional<int>();
-    const std::optional<TimestampMs> date = days_ago ? 0 : take_date();
-    if (!date) return std::nullopt;
-    const bool has_space = take_spaces();
-    const bool has_clock = take("t") || (has_space && !next_digits().empty());
-    if (!has_clock && !has_space && !rest_.empty()) return std::nullopt;
-    const auto clock = has_clock ? take_clock() : 0;
-    take_spaces();
-    const auto zone = take_zone();
-    if (!clock || !zone || !rest_.empty()) return std::nullopt;
-    const TimestampMs day = days_ago ? ((now + *zone) / kMsPerDay - *days_ago) * kMsPerDay : *date;
-    return day + *clock - *zone;
-  }
-
- private:
-  bool take(std::string_view word) {
-    if (!rest_.starts_with(word)) return false;
-    rest_.remove_prefix(word.size());
-    return true;
-  }
-  bool take_spaces() {
-    const size_t spaces = std::min(rest_.find_first_not_of(' '), rest_.size());
-    rest_.remove_prefix(spaces);
-    return spaces > 0;
-  }
-  std::string_view next_digits() const { return rest_.substr(0, rest_.find_first_not_of("0123456789")); }
-  std::string_view take_any_of(std::string_view characters) {
-    const std::string_view taken = rest_.substr(0, rest_.find_first_not_of(characters));
-    rest_.remove_prefix(taken.size());
-    return taken;
-  }
-
-  // The next two bring their part into the form of RFC 3339, and let parse_timestamp() check it.
-  std::optional<TimestampMs> take_date() {
-    const auto date = parse_timestamp(fmt::format("{}T00:00:00Z", take_any_of("0123456789-")), 0);
-    return date ? std::optional(*date) : std::nullopt;
-  }
-  std::optional<int64_t> take_clock() {
-    const std::string_view zero = next_digits().size() == 1 ? "0" : "";
-    const std::string_view clock = take_any_of("0123456789:.");
-    const std::string_view seconds = std::ranges::count(clock, ':') == 1 ? ":00" : "";
-    const auto time = parse_timestamp(fmt::format("1970-01-01T{}{}{}Z", zero, clock, seconds), 0);
-    return time ? std::optional(*time) : std::nullopt;
-  }
-
-  // Returns how far the zone is ahead of UTC.
-  std::optional<int64_t> take_zone() {
-    if (rest_.empty() || take("z") || take("utc")) return 0;
-    const int64_t sign = rest_.starts_with('-') ? -1 : 1;
-    if (!take("+") && !take("-")) return std::nullopt;
-    std::string digits(take_any_of("0123456789:"));
-    if (digits.size() == 5 && digits[2] == ':') digits.erase(2, 1);
-    if (digits.size() == 2) digits += "00";
-    const auto number = parse_number<int64_t>(digits);
-    if (digits.size() != 4 || !number || *number / 100 > 23 || *number % 100 > 59) return std::nullopt;
-    return sign * (*number / 100 * 60 + *number % 100) * kMsPerMinute;
-  }
-
-  std::string_view rest_;
-};
+// Brings a day, a clock time and a zone into the form of RFC 3339. The text is in lower case.
+std::optional<TimestampMs> read_day_and_clock(const std::string& text, TimestampMs now) {
+  constexpr int64_t kMsPerDay = 86'400'000;
+  static const re2::RE2 kForm(R"((?:(today|yesterday)|(\d{4}-\d\d-\d\d)))"
+                              R"((?:(?: *t| +)(\d\d?:\d\d)(:\d\d(?:\.\d+)?)? *| +|$))"
+                              R"((?:z|utc|([+-]\d\d(?::?\d\d)?))?)");
+  std::string word, date, minute, second, zone;
+  if (!re2::RE2::FullMatch(text, kForm, &word, &date, &minute, &second, &zone)) return std::nullopt;
+  const auto time =
+      parse_timestamp(fmt::format("{}T{}{}{}", date.empty() ? "1970-01-01" : date,
+                                  minute.empty() ? "00:00" : minute, second.empty() ? ":00" : second, zone),
+                      0);
+  if (!time) return std::nullopt;
+  if (word.empty()) return *time;
+  const TimestampMs local_now = now - *parse_timestamp("1970-01-01T00:00:00" + zone, 0);
+  return (local_now / kMsPerDay - (word == "today" ? 0 : 1)) * kMsPerDay + *time;
+}
 
 std::optional<TimestampMs> read_typed_time(std::string_view text, TimestampMs now) {
   constexpr std::string_view kAgo = " ago";
   text = trim(text, " ");
   if (const auto time = parse_timestamp(text, now)) return *time;
   const std::string lower = to_lower(text);
-  if (!lower.ends_with(kAgo)) return TimeScanner(lower).scan(now);
+  if (!lower.ends_with(kAgo)) return read_day_and_clock(lower, now);
   const auto duration = parse_duration(text.substr(0, text.size() - kAgo.size()));
   return duration ? std::optional(now - duration->count()) : std::nullopt;
 }
