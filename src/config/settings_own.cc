@@ -120,10 +120,6 @@ constexpr Setting kRows[] = {
      .listed = false,
      .doc = "Start without `authorizer.class.name` even if the cluster has ACLs. This node then does not enforce "
             "them."},
-    {.name = "allow_unserved_transactions", .type = kBoolean, .default_value = "false", .standing = Standing::kIgnored,
-     .own = true, .listed = false,
-     .doc = "Has no effect: this version supports transactions. It is accepted so that older configuration files "
-            "remain valid."},
     {.name = "balance.mode", .type = kString, .default_value = "spares", .allowed = "spares|heal",
      .scope = kClusterWide, .own = true, .listed = false,
      .doc = "Which brokers take over the replicas of a lost broker. `spares`: only an empty broker in the same rack. "

@@ -46,11 +46,9 @@ std::optional<ArchiveNotes> decode_archive_notes(ByteView bytes) {
   notes.restored_records = in.read_int64();
   notes.fault = as_text(in.read_bytes(false));
   notes.is_damaged = in.read_bool();
-  if (in.ok() && in.remaining() > 0) {
-    notes.in_doubt.resize(in.read_array_size(false, sizeof(Offset)));
-    for (Offset& first : notes.in_doubt) first = in.read_int64();
-    notes.unended = in.read_int64();
-  }
+  notes.in_doubt.resize(in.read_array_size(false, sizeof(Offset)));
+  for (Offset& first : notes.in_doubt) first = in.read_int64();
+  notes.unended = in.read_int64();
   if (in.ok() && in.remaining() >= sizeof(TimestampMs)) notes.last_commit_ms = in.read_int64();
   return in.ok() ? std::optional(std::move(notes)) : std::nullopt;
 }

@@ -11,8 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   answer.unknown_tags.add(wire::kTombstonesTag, bytes);
   if (const auto note = replica::TombstoneNote::find(answer)) {
     const auto encoded = note->encode();
-    TRIBUTARY_ASSERT(
-        std::equal(encoded.begin(), encoded.begin() + replica::TombstoneNote::kShortest, bytes.begin()));
+    TRIBUTARY_ASSERT(std::equal(encoded.begin(), encoded.end(), bytes.begin()));
   }
   TRIBUTARY_ASSERT(replica::first_missing_offset(bytes, 5).value_or(5) >= 5);
   return 0;

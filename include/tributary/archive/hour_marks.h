@@ -17,7 +17,6 @@ struct HourlyProgress {
   TimestampMs archived = INT64_MAX;        // the archive has all records that were appended before
   TimestampMs oldest_waiting = INT64_MAX;  // the earliest timestamp of the archived records without files
   uint64_t notes_version = 0;              // changes when hours may have got notes
-  bool all_take_notes = true;              // no leader runs an older version
   // At the time `told`, the topic had all records that the sources of its links had at the time `copied`.
   TimestampMs copied = INT64_MAX;  // INT64_MAX: it has no sources
   TimestampMs told = 0;

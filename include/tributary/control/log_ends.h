@@ -9,8 +9,6 @@
 
 namespace tributary::control {
 
-// From this level of tributary.version on, a broker reports its logs of partitions that have no leader.
-inline constexpr int16_t kReportsLogEnds = 3;
 // The type of ElectLeaders that changes nothing. Other controllers refuse it as unknown.
 inline constexpr int8_t kPreviewElection = 100;
 

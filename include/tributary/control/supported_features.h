@@ -1,9 +1,12 @@
 // The features that this version supports (KIP-584).
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <string_view>
 #include <vector>
+
+#include "tributary/base/ids.h"
 
 namespace tributary::control {
 
@@ -30,12 +33,17 @@ inline constexpr std::string_view kKRaftVersionFeature = "kraft.version";
 inline constexpr std::string_view kTributaryFeature = "tributary.version";
 // A node adds this to its registration if it enforces access rules. It is never finalized either.
 inline constexpr SupportedFeature kAuthorizerFeature{"tributary.authorizer", 0, 1};
-// Brokers from this level on send heartbeats often to a controller of this program, so it ends their sessions
-// soon.
-inline constexpr int16_t kFrequentHeartbeats = 2;
-// From this level on, the coordinator of a link writes the layouts of gathered topics (link/gather_layout.h).
-inline constexpr int16_t kWritesLayouts = 4;
-// From this level on, it also keeps the accounts of its sources (link/account.h).
-inline constexpr int16_t kWritesAccounts = 5;
+// The level of kTributaryFeature that this version registers, and the lowest one of a broker that may run
+// beside it, which is that of 0.3.0.
+inline constexpr int16_t kOwnLevel = 5, kOldestPeerLevel = 5;
+
+// Takes the features of a registration. Returns false for Apache Kafka's.
+bool is_tributary(const auto& features) {
+  return std::ranges::any_of(features, [](const auto& feature) { return feature.name == kTributaryFeature; });
+}
+// Returns false also if the broker is not registered.
+bool is_tributary(const Image& image, NodeId broker);
+// Returns the unfenced brokers below kOldestPeerLevel, except `self`.
+std::vector<int32_t> outdated_peers(const Image& image, NodeId self);
 
 }  // namespace tributary::control

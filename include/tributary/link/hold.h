@@ -15,7 +15,7 @@ namespace tributary::link {
 
 // Among the defaults of all brokers, for a client that names it: why the cluster is held, or an empty text.
 inline constexpr std::string_view kHoldKey = "tributary.hold";
-// Likewise: the HoldKind, as a number. Brokers of earlier versions do not return it.
+// Likewise: the HoldKind, as a number.
 inline constexpr std::string_view kHoldKindKey = "tributary.hold.kind";
 
 enum class HoldKind : uint8_t {
@@ -31,13 +31,6 @@ struct HoldState {
   std::string reason = {};
   bool operator==(const HoldState&) const = default;
 };
-
-// Earlier versions know the kind only by how the reason begins. So these two texts are part of the protocol.
-inline constexpr std::string_view kUndecided = "waiting for ";
-inline constexpr std::string_view kReplacedBy = "another cluster with this id has replaced this one";
-
-// Takes the values of kHoldKindKey and kHoldKey, as a broker of any version returns them.
-HoldState parse_hold(std::string_view kind, std::string reason);
 
 // The next six are in the cluster's dynamic configuration. This one says that it has not started empty, or
 // that an operator has dealt with that.

@@ -1,5 +1,5 @@
 // The numbers behind the console's charts: the traffic of the cluster and of topics, and the lag of groups
-// over time. Brokers of Apache Kafka and of earlier versions do not tell them, which is no error. A broker
+// over time. Brokers of Apache Kafka do not tell them, which is no error. A broker
 // that does not answer is a failure in the report, and the numbers of the others still come.
 #pragma once
 #include <map>

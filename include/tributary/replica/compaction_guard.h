@@ -28,11 +28,10 @@ std::optional<Offset> first_missing_offset(ByteView batches, Offset from);
 struct TombstoneNote {
   storage::RemovedTombstones removed;
   Offset kept_from = 0;                  // the archive has the records below it
-  Offset unarchived_removals_below = 0;  // as in Log; earlier versions do not send it
+  Offset unarchived_removals_below = 0;  // as in Log
   bool operator==(const TombstoneNote&) const = default;
 
   using Encoded = std::array<uint8_t, 4 * sizeof(int64_t)>;
-  static constexpr size_t kShortest = 3 * sizeof(int64_t);
   Encoded encode() const;
   static std::optional<TombstoneNote> find(const wire::FetchResponse::PartitionData& answer);
 };

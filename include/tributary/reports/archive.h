@@ -31,7 +31,7 @@ struct ArchiveTopicLag {  // of the partitions that are led there
   // With hourly files, as in archive::HourlyProgress. A time of 0 is not known.
   std::optional<TimestampMs> hourly_complete;
   TimestampMs archived_until = INT64_MAX, oldest_waiting = INT64_MAX;
-  std::optional<int64_t> notes_version;  // missing: the broker's version takes no notes
+  int64_t notes_version = 0;
   TimestampMs copied = INT64_MAX, told = 0;
   std::string waits_for = {};
 
@@ -55,7 +55,7 @@ inline constexpr std::string_view kArchiveStatus = "tributary.archive.status";
 struct ArchiveStatus {
   int32_t broker = -1;
   std::string cluster_id, store;
-  std::string fault;  // the first problem; earlier versions know nothing else
+  std::string fault;  // the first problem
   uint64_t last_uploads = 0, stored_bytes = 0, stored_objects = 0;
   std::vector<ArchiveTopicLag> topics;
   std::vector<ArchiveProblem> problems;  // in parts of their own

@@ -22,7 +22,7 @@ struct ArchiveNotes {
   int64_t restored_records = -1;  // the committed ones that a restore has written; -1: not known
   std::string fault = {};         // why reads fail, with store and key
   bool is_damaged = false;        // the fault lasts until somebody replaces or deletes an object
-  // Transactions that a restore has aborted; see archive::RestoreReader::Part. Earlier versions do not tell.
+  // Transactions that a restore has aborted; see archive::RestoreReader::Part.
   std::vector<Offset> in_doubt = {};
   int64_t unended = 0;
   TimestampMs last_commit_ms = 0;  // of the restored transactions; 0: there is none, or it is not known

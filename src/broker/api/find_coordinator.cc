@@ -9,7 +9,6 @@
 #include "replication/shard_replicas.h"
 #include "shard/endpoint.h"
 #include "shard/shard.h"
-#include "tributary/control/supported_features.h"
 #include "tributary/share/state.h"
 
 namespace tributary::broker {
@@ -32,20 +31,6 @@ FoundCoordinator refusal(std::string_view key, ErrorCode error, std::string_view
   answer.error_code = error;
   answer.error_message = why;
   return answer;
-}
-
-// Returns why __transaction_state must not be created yet, or an empty text. Older versions would not
-// coordinate its partitions, and would not start again.
-std::string reason_against_transactions(const control::Image& image) {
-  for (const auto& [id, broker] : image.brokers()) {
-    const auto has = [&](std::string_view name) {
-      return std::ranges::count(broker->features, name, &control::FeatureRange::name) > 0;
-    };
-    if (has(control::kTributaryFeature) && !has(control::kTransactionVersionFeature))
-      return fmt::format("Broker {} runs a version without transactions; upgrade or decommission it",
-                         raw(id));
-  }
-  return "";
 }
 
 FoundCoordinator leader_of(Request& request, const control::Image& image, const control::TopicPtr& topic,
@@ -81,9 +66,7 @@ FoundCoordinator share_coordinator_of(Request& request, const control::Image& im
 Coordinators::Kind* kind_to_create(const Request& request, const wire::FindCoordinatorRequest& message) {
   Services& services = request.services();
   if (message.key_type == kGroup) return &services.groups.kind;
-  if (message.key_type == kTransaction)
-    return reason_against_transactions(*request.shard().image()).empty() ? &services.transactions.kind
-                                                                         : nullptr;
+  if (message.key_type == kTransaction) return &services.transactions.kind;
   const auto is_valid = [](std::string_view key) { return share::Key::parse(key).has_value(); };
   const bool wants_shares = message.key_type == kSharePartition &&
                             request.version() >= kFirstWithSharePartitions &&
@@ -129,17 +112,13 @@ void deny_coordinators(const Request& request, const wire::FindCoordinatorReques
 
 void answer(Request& request, const wire::FindCoordinatorRequest& message) {
   const control::ImagePtr image = request.shard().image();
-  const auto transactions = image->find_topic(control::kTransactionStateTopic);
-  const std::string obstacle =
-      transactions || message.key_type != kTransaction ? "" : reason_against_transactions(*image);
   const auto find = [&](std::string_view key) {
     if (message.key_type == kGroup) return leader_of(request, *image, image->find_topic(kOffsetsTopic), key);
     if (message.key_type == kSharePartition) return share_coordinator_of(request, *image, key);
     if (message.key_type != kTransaction)
       return refusal(key, ErrorCode::kInvalidRequest,
                      "This broker does not support that type of coordinator");
-    return obstacle.empty() ? leader_of(request, *image, transactions, key)
-                            : refusal(key, ErrorCode::kUnsupportedVersion, obstacle);
+    return leader_of(request, *image, image->find_topic(control::kTransactionStateTopic), key);
   };
   wire::FindCoordinatorResponse response;
   if (request.version() >= kFirstWithKeys) {

@@ -102,19 +102,19 @@ link::HoldState HoldWatch::state() const {
                         stored_->lost_topic, kWayOut)};
   if (stored_ && stored_->highest_incarnation > metadata_.incarnation)
     return {kReplaced,
-            std::string(link::kReplacedBy) +
-                ", as the archive shows. Links, uploads and hourly files have stopped. Keep clients away "
-                "from these brokers, save any records that exist only here, and stop the brokers. To make "
-                "this the active cluster again, run 'tributary archive resume'"};
+            "another cluster with this id has replaced this one, as the archive shows. Links, uploads and "
+            "hourly files have stopped. Keep clients away from these brokers, save any records that exist "
+            "only here, and stop the brokers. To make this the active cluster again, run 'tributary archive "
+            "resume'"};
   if (metadata_.is_ordered)
     return {kRecovering,
             "a recovery is in progress in this cluster. Links, uploads and hourly files are suspended until "
             "'tributary platform recover' has finished; run it again if it was interrupted, or abandon the "
             "recovery with 'tributary archive resume'"};
   if (stored_ || metadata_.has_ended) return {};
-  return {kUndecided, fmt::format("{}{} to report whether it has records of a lost cluster with this ID; "
-                                  "'tributary archive status' shows why, and {}",
-                                  link::kUndecided, service_.store->name(), kWayOut)};
+  return {kUndecided, fmt::format("waiting for {} to report whether it has records of a lost cluster with "
+                                  "this ID; 'tributary archive status' shows why, and {}",
+                                  service_.store->name(), kWayOut)};
 }
 
 void HoldWatch::announce() {

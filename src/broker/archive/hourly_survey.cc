@@ -21,7 +21,6 @@ void merge_progress(HourlyProgress& all, const HourlyProgress& part) {
   all.archived = std::min(all.archived, part.archived);
   all.oldest_waiting = std::min(all.oldest_waiting, part.oldest_waiting);
   all.notes_version += part.notes_version;
-  all.all_take_notes = all.all_take_notes && part.all_take_notes;
   if (part.copied != INT64_MAX) all.told = std::max(all.told, part.told);
   if (part.copied < all.copied) all.waits_for = part.waits_for;
   all.copied = std::min(all.copied, part.copied);
@@ -46,13 +45,9 @@ Result<HourlyProgress> progress_in(const TopicLags& report, const std::string& n
   const reports::ArchiveTopicLag& topic = found->second;
   if (topic.partitions != share.partitions || topic.index_sum != share.index_sum)
     return fail(Errc::kNotFound, "it does not lead the partitions that the metadata assigns to it");
-  return HourlyProgress{*topic.hourly_complete,
-                        topic.archived_until,
-                        topic.oldest_waiting,
-                        static_cast<uint64_t>(topic.notes_version.value_or(0)),
-                        topic.notes_version.has_value(),
-                        topic.copied,
-                        topic.told,
+  return HourlyProgress{*topic.hourly_complete, topic.archived_until,
+                        topic.oldest_waiting,   static_cast<uint64_t>(topic.notes_version),
+                        topic.copied,           topic.told,
                         topic.waits_for};
 }
 

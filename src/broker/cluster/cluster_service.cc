@@ -10,8 +10,10 @@
 #include "cluster/peer_survey.h"
 #include "cluster/remote_controller.h"
 #include "tributary/base/assert.h"
+#include "tributary/base/text.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/access_rules.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::broker {
 
@@ -132,7 +134,7 @@ void ClusterService::follow(std::function<void(const control::ImagePtr&)> act) {
     const control::ImagePtr later = newest_ == first_ ? nullptr : newest_;
     lock.unlock();
     if (later) act_(later);
-    checks_its_name() ? member->register_fenced() : member->set_ready();
+    checks_its_name() ? member->register_fenced() : become_ready();
     if (config::has_role(*node.values, "broker") && !node.is_single_node) peer_survey->start();
   });
 }
@@ -168,7 +170,24 @@ void ClusterService::wait_until_reached() {
       return;
   }
   node.problems.clear(kUnreached);
-  net::post(node.control, [this] { member->set_ready(); });
+  net::post(node.control, [this] { become_ready(); });
+}
+
+// After a stop of the whole cluster, the others count as running until they register again or are fenced.
+void ClusterService::become_ready() {
+  constexpr std::string_view kOutdatedPeers = "outdated_peers";
+  const std::vector<int32_t> outdated = control::outdated_peers(*member->image(), node.node_id);
+  awaits_peers_ = !outdated.empty();
+  if (!awaits_peers_) {
+    node.problems.clear(kOutdatedPeers);
+    return member->set_ready();
+  }
+  node.problems.raise({std::string(kOutdatedPeers), "",
+                       fmt::format("waiting for brokers of a version before 0.3.0 to stop: {}. There is no "
+                                   "rolling upgrade from their version. If they are still running, stop all "
+                                   "nodes of the cluster, and then start them with the new version",
+                                   tributary::join(outdated, ", "))});
+  member->register_fenced();
 }
 
 Status ClusterService::wait_until_running() {
@@ -218,7 +237,11 @@ void ClusterService::release() {
 void ClusterService::on_image(control::ImagePtr image) {
   node.control.assert_owner();
   node.security->reconfigure(image);
-  if (act_) return act_(image);
+  if (act_) {
+    act_(image);
+    if (awaits_peers_) become_ready();
+    return;
+  }
   const Lock lock(mutex_);
   newest_ = image;
   if (!first_) first_ = std::move(image);

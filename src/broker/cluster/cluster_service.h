@@ -82,6 +82,7 @@ class ClusterService {
  private:
   ClusterMemberOptions member_options(const NodeStart& start) const;
   bool checks_its_name() const;
+  void become_ready();  // as soon as no outdated broker runs
   void on_image(control::ImagePtr image);
   void on_life(control::BrokerLife life);
   void follow_controller();
@@ -92,6 +93,7 @@ class ClusterService {
   std::optional<SeedSearch> seed_search_;
   const std::function<void(const Error&)> on_fault_;
   std::function<void(const control::ImagePtr&)> act_;  // control thread
+  bool awaits_peers_ = false;                          // likewise
   Mutex mutex_;
   ConditionVariable changed_;
   control::ImagePtr first_ GUARDED_BY(mutex_);

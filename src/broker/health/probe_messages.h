@@ -1,5 +1,5 @@
 // What a node asks another one on a new connection, and what it hears. Both are JSON in a tagged field of
-// ApiVersions: Apache Kafka and earlier versions ignore that field, and write no audit line for the request.
+// ApiVersions: Apache Kafka ignores that field, and writes no audit line for the request.
 #pragma once
 #include <map>
 #include <optional>

@@ -171,7 +171,7 @@ Result<bool> HourMarks::mark_in_turn(TimestampMs until) {
 
 Status HourMarks::read_notes(const HourlyProgress& progress, TimestampMs now) {
   TRIBUTARY_ASSIGN(FiledHours filed, read_filed_hours(target_.store, topic_));
-  if (!filed.has_all && progress.all_take_notes) {
+  if (!filed.has_all) {
     TRIBUTARY_TRY(note_older_files(target_, topic_, first_turn_));
     TRIBUTARY_ASSIGN(filed, read_filed_hours(target_.store, topic_));
   }

@@ -317,8 +317,6 @@ FetchAction GatherSource::refused(const Answer& answer) {
     return {};
   }
   if (notes.continues_at > next_) return skip_hole(notes, why);
-  // Older brokers tell only where the records continue behind a gap in their archive.
-  if (flow_->archive && answer.log_start_offset > next_) return skip_to(answer.log_start_offset);
   return {Kind::kAskOffsets, -1, why};
 }
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "tributary/base/crc32c.h"
-#include "tributary/base/parse_number.h"
 
 namespace tributary::link {
 namespace {
@@ -23,14 +22,6 @@ bool archives_match(std::string_view one, std::string_view other) {
   for (size_t at = 0; at < one.size(); at += kArchiveEntryBytes)
     if (other.find(one.substr(at, kArchiveEntryBytes)) != std::string_view::npos) return true;
   return one.empty() || other.empty();
-}
-
-HoldState parse_hold(std::string_view kind, std::string reason) {
-  if (const auto number = parse_number<uint8_t>(kind)) return {HoldKind{*number}, std::move(reason)};
-  if (reason.empty()) return {};
-  if (reason.starts_with(kUndecided)) return {HoldKind::kUndecided, std::move(reason)};
-  if (reason.starts_with(kReplacedBy)) return {HoldKind::kReplaced, std::move(reason)};
-  return {HoldKind::kStartedEmpty, std::move(reason)};
 }
 
 }  // namespace tributary::link

@@ -283,7 +283,7 @@ FetchAction MirrorPartition::skip_deleted(const OffsetSpan& gap) {
   if (!*ended) return keep_last_copies(kCannotEndTransactions);
   counters_.lost_offsets.add_unshared(static_cast<uint64_t>(gap.until - gap.from));
   source_epoch_ = kNoLeaderEpoch;
-  last_gap = deleted;  // the audits of earlier versions read this
+  last_gap = deleted;
   if (!keeps) return {Kind::kStartAt, shifts().here(gap.until), last_gap};
   skipped_until_ = gap.until;
   enter(MirrorState::kMirroring);

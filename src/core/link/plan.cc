@@ -42,7 +42,6 @@ Planner::Planner(const LinkDefinition& link, const SourceCatalog& source, const 
       source_(source),
       here_(here),
       settings_(here.image.find_config(control::ResourceType::kBroker, "")),
-      keeps_accounts_(!is_own_source() && coordinator_has(control::kWritesAccounts)),
       stored_(LinkAccounts::read(link.name, settings_)),
       accounts_(stored_.topics),
       starts_(link, settings_) {}
@@ -175,13 +174,6 @@ void Planner::note_fed(const control::TopicImage& topic) {
   }
 }
 
-bool Planner::coordinator_has(int16_t level) const {
-  const auto broker = here_.image.find_broker(coordinator_of(link_.name, here_.image));
-  return broker && std::ranges::any_of(broker->features, [level](const control::FeatureRange& feature) {
-           return feature.name == control::kTributaryFeature && feature.max_level >= level;
-         });
-}
-
 void Planner::warn_of_displaced_flows(const ChosenTopic& chosen) {
   const FlowDefinition& first = link_.flows[chosen.flow];
   for (const auto& [flow, topic] : chosen.displaced) {
@@ -303,9 +295,7 @@ NodeId coordinator_of(std::string_view link, const control::Image& image) {
   NodeId chosen = kNoNode;
   uint32_t most = 0;
   for (const auto& [id, broker] : image.brokers()) {
-    const bool knows = std::ranges::find(broker->features, control::kTributaryFeature,
-                                         &control::FeatureRange::name) != broker->features.end();
-    if (!broker->active() || !knows) continue;
+    if (!broker->active() || !control::is_tributary(broker->features)) continue;
     const uint32_t weight = crc32c(as_bytes(fmt::format("{}/{}", link, raw(id))));
     if (chosen != kNoNode && weight <= most) continue;
     chosen = id;

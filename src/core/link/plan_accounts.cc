@@ -9,7 +9,6 @@
 #include "tributary/base/name_patterns.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/time_text.h"
-#include "tributary/control/supported_features.h"
 
 namespace tributary::link {
 namespace {
@@ -45,7 +44,7 @@ void forget_starts(Generation& one) {
 
 // A replay has its offsets in its definition, and records wait for their schemas anyway.
 bool Planner::has_accounts(const FlowDefinition& flow) const {
-  return keeps_accounts_ && !flow.replay && flow.name != kSchemasFlow;
+  return !is_own_source() && !flow.replay && flow.name != kSchemasFlow;
 }
 
 AccountName Planner::account_name(const ChosenTopic& chosen) const {
@@ -205,7 +204,7 @@ void Planner::drop_gaps(const AccountName& name) {
 }
 
 void Planner::close_accounts() {
-  if (!keeps_accounts_) return;
+  if (is_own_source()) return;
   bool are_all_open = true;
   for (auto& [name, account] : accounts_) {
     if (!chosen_.contains(name)) {

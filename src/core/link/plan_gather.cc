@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "planner.h"
-#include "tributary/control/supported_features.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/link/aside_topic.h"
 #include "tributary/wire/schema_topics.h"
@@ -132,12 +131,12 @@ GatherLayout Planner::layout_of(const control::TopicImage& topic) const {
 
 // Returns the layout that feeds may use.
 GatherLayout Planner::keep_layout(const control::TopicImage& topic, size_t sources) {
-  const GatherLayout decided = layout_of(topic);
+  GatherLayout decided = layout_of(topic);
   GatherLayout wanted = layouts_.contains(topic.name) ? layouts_.at(topic.name) : decided;
   wanted.extend(sources, topic.partitions.size());
   if (wanted != parse_layout(setting(std::string(kGatherConfigPrefix) + topic.name)))
     layouts_[topic.name] = wanted;
-  return coordinator_has(control::kWritesLayouts) ? decided : wanted;
+  return decided;
 }
 
 bool Planner::refuses_name(const std::string& name) {

@@ -31,7 +31,6 @@ class Planner {
   void warn_of_displaced_flows(const ChosenTopic& chosen);
   void wait_for(const std::string& into, const std::string& why);
   void note_fed(const control::TopicImage& topic);  // each partition of the planned topic has a reader
-  bool coordinator_has(int16_t level) const;        // of control::kTributaryFeature
   void refuse(const std::string& topic, std::string why) { plan_.refused.emplace(topic, std::move(why)); }
   void refuse_left_over();
   void refuse_leaderless(const control::TopicImage& topic);
@@ -90,7 +89,6 @@ class Planner {
   const SourceCatalog& source_;
   const Destination& here_;
   const control::ConfigMap* const settings_;
-  const bool keeps_accounts_;
   const LinkAccounts stored_;
   std::map<AccountName, Account> accounts_;  // as they should be
   std::set<AccountName> chosen_;

@@ -36,11 +36,10 @@ TombstoneNote::Encoded TombstoneNote::encode() const {
 
 std::optional<TombstoneNote> TombstoneNote::find(const wire::FetchResponse::PartitionData& answer) {
   const auto bytes = wire::find_own_tag(answer.unknown_tags, wire::kTombstonesTag);
-  if (!bytes || bytes->size() < kShortest) return std::nullopt;
+  if (!bytes || bytes->size() < sizeof(Encoded)) return std::nullopt;
   const uint8_t* at = bytes->data();
-  return TombstoneNote{{load_be<int64_t>(at), load_be<int64_t>(at + 8)},
-                       load_be<int64_t>(at + 16),
-                       bytes->size() < sizeof(Encoded) ? 0 : load_be<int64_t>(at + 24)};
+  return TombstoneNote{
+      {load_be<int64_t>(at), load_be<int64_t>(at + 8)}, load_be<int64_t>(at + 16), load_be<int64_t>(at + 24)};
 }
 
 // Half of the time is left for the length of a pass, and for the difference between the source's clocks.

@@ -104,7 +104,7 @@ Status append_at(client::Cluster& cluster, const SchemaTopic& topic, Offset at,
   if (told.error_code == ErrorCode::kInvalidRecord)
     return fail(
         Errc::kUnsupported,
-        fmt::format("broker {} leads _schemas, and is Apache Kafka or too old to fence writers; move the "
+        fmt::format("broker {} leads _schemas, and is Apache Kafka, which cannot fence writers; move the "
                     "leadership to another broker",
                     topic.leader));
   return fail(kind_of(told.error_code),

@@ -123,8 +123,8 @@ Status GatheredCopy::check_missed(const Stream& stream) {
   if (stream.shared == 0 && route_.scope.from) return {};
   if (stream.last.kept_before < 0 && flow_.lost == link::Lost::kGap && reach().from < log_.start)
     report(Kind::kUnchecked, Stage::kLink, {reach().from, log_.start},
-           "the link may skip deleted records, and brokers of this version do not record the gaps; upgrade "
-           "the target");
+           "the link may have skipped deleted records before version 0.3.0, which began to record the gaps; "
+           "choose a later time range with --from");
   std::vector<Range> missed = as_ranges(stream.last.omitted.missed);
   for (size_t known = missed.size(); known >= kRangesInPosition && missed.front().from > reach().from;) {
     TRIBUTARY_ASSIGN(const auto crossing,

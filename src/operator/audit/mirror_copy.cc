@@ -1,6 +1,5 @@
 // A mirror has the source's records at the same offsets, or shifted ones, so its start and its end say what
 // it has. A promoted mirror has them up to where it has left its source.
-#include <re2/re2.h>
 
 #include "copy.h"
 #include "tributary/link/start_points.h"
@@ -101,31 +100,19 @@ void MirrorCopy::check_gaps(Offset start) {
   }
 }
 
-// With brokers of earlier versions, only the mirror's present leader knows of gaps, and names only the last.
+// A gap may be older than the mirror's account, or newer than what this audit has read of it.
 void MirrorCopy::check_unrecorded_gaps(Offset start) {
-  const int64_t lost = status() != nullptr ? status()->lost : 0;
-  const std::string reason = status() != nullptr ? status()->reason : "";
-  static const re2::RE2 kLastGap(R"(the source deleted offsets (\d{1,18}) to (\d{1,18}))");
-  Range last;
-  if (re2::RE2::FullMatch(reason, kLastGap, &last.from, &last.until)) ++last.until;
-  if (const Range skipped = last.within(reach()); !skipped.empty()) {
-    report(Kind::kMissing, Stage::kLink, skipped,
-           "the source deleted these records before the link could read them");
-    note_missed(skipped);
-  }
-  const Offset others_until = !last.empty() ? last.from : reason.empty() ? log_.start : INT64_MAX;
-  if (lost > last.size() && reach().from < others_until)
-    route_.audit.findings.push_back({Kind::kMissing,
-                                     Stage::kLink,
-                                     subject_,
-                                     {},
-                                     "the mirror has skipped offsets that the source did not have; the "
-                                     "broker log of its partition leader lists them",
-                                     lost - last.size()});
+  if (status() != nullptr && status()->lost > 0)
+    return route_.audit.findings.push_back({Kind::kMissing,
+                                            Stage::kLink,
+                                            subject_,
+                                            {},
+                                            "the mirror has skipped offsets that the source did not have; "
+                                            "the broker log of its partition leader lists them",
+                                            status()->lost});
   const client::PartitionInfo* partition = route_.target.topic(subject_.into)->find(id_.second);
   const Range unknown = Range{0, std::min(start, log_.start)}.within(reach());
-  if (lost == 0 && flow_.lost == link::Lost::kGap && !unknown.empty() && partition != nullptr &&
-      partition->epoch > 0)
+  if (flow_.lost == link::Lost::kGap && !unknown.empty() && partition != nullptr && partition->epoch > 0)
     report(Kind::kUnchecked, Stage::kLink, unknown,
            "both clusters have deleted these records, and an earlier leader of the mirror may have skipped "
            "some; choose a later time range with --from");

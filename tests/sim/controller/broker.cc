@@ -4,6 +4,7 @@
 
 #include "sim/controller/run.h"
 #include "tributary/control/supported_features.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::sim {
 
@@ -135,12 +136,9 @@ void ControllerBroker::send_registration() {
   request.log_dirs = directories_;
   request.previous_broker_epoch = previous_epoch_;
   for (const control::SupportedFeature& feature : control::supported_features()) {
-    if (feature.name != control::kTributaryFeature)
+    if (!is_apache_ || feature.name != control::kTributaryFeature)
       request.features.push_back({feature.name, feature.min_level, feature.max_level, {}});
   }
-  // It has no logs to report, like a broker of an earlier version.
-  if (!is_apache_)
-    request.features.push_back({control::kTributaryFeature, 0, control::kFrequentHeartbeats, {}});
   run_.ask(request, mine(&ControllerBroker::take_registration));
 }
 
@@ -154,6 +152,22 @@ void ControllerBroker::take_registration(const wire::BrokerRegistrationResponse&
   next_beat_ = run_.now();
 }
 
+// This model has no records, so all logs are empty.
+wire::recovery::LogEnds ControllerBroker::leaderless_logs() {
+  wire::recovery::LogEnds report{++reports_, {}, {}};
+  image_->for_each_topic([&](const control::TopicPtr& topic) {
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+      const control::PartitionImage& partition = topic->partitions[i];
+      if (partition.leader != kNoNode || std::ranges::count(partition.replicas, id_) == 0) continue;
+      control::LogEnd& log = report.logs.emplace_back();
+      log.topic_id = topic->id;
+      log.partition = static_cast<int32_t>(i);
+      log.leader_epoch = raw(partition.leader_epoch);
+    }
+  });
+  return report;
+}
+
 void ControllerBroker::send_heartbeat() {
   wire::BrokerHeartbeatRequest request;
   request.broker_id = raw(id_);
@@ -162,6 +176,8 @@ void ControllerBroker::send_heartbeat() {
   request.want_fence = run_.now() < recovers_until_;
   request.want_shut_down = stopping_;
   request.offline_log_dirs = offline_;
+  const Bytes logs = image_ && !is_apache_ ? control::encode_tag(leaderless_logs()) : Bytes{};
+  if (!logs.empty()) request.unknown_tags.add(wire::kLogEndsTag, logs);
   run_.ask(request, mine(&ControllerBroker::take_heartbeat));
 }
 

@@ -2,6 +2,7 @@
 // proposes ISRs of the partitions that it leads, stops, dies, and comes back, with or without its disks.
 #pragma once
 #include "tributary/control/image.h"
+#include "tributary/control/log_ends.h"
 #include "tributary/wire/messages/alter_partition.h"
 #include "tributary/wire/messages/assign_replicas_to_dirs.h"
 #include "tributary/wire/messages/broker_heartbeat.h"
@@ -35,6 +36,7 @@ class ControllerBroker {
   void end(bool cleanly);
   void follow_metadata();
   void send_registration();
+  wire::recovery::LogEnds leaderless_logs();
   void send_heartbeat();
   void take_registration(const wire::BrokerRegistrationResponse& response);
   void take_heartbeat(const wire::BrokerHeartbeatResponse& response);
@@ -65,6 +67,7 @@ class ControllerBroker {
   int64_t paused_until_ = 0;
   int64_t recovers_until_ = 0;
   int64_t next_beat_ = 0;
+  int64_t reports_ = 0;
   control::ImagePtr image_;
 };
 

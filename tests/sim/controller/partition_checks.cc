@@ -5,6 +5,7 @@
 #include "core/control/plans/partition_changes.h"
 #include "sim/controller/run.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::sim {
 
@@ -131,14 +132,16 @@ void ControllerHistory::check_election(const Image& image, const TopicImage& top
   run_.seen(ControllerSeen::kLeaders);
   if (copies.has(after.leader)) return;
   // This model knows no records. Where brokers report their logs, a ReplicationHistory checks the winner.
-  if (before.leader == kNoNode && control::reports_logs(image, after.leader)) {
+  if (before.leader == kNoNode && control::is_tributary(image, after.leader)) {
     if (!after.recovering && !contains(before.last_known_elr, after.leader))
       fail(fmt::format("{}-{} takes {} for complete, which was not in sync", topic.name, index,
                        raw(after.leader)));
     return after.recovering ? copies.make_valid(after.leader) : copies.add(after.leader);
   }
   run_.seen(ControllerSeen::kUncleanLeaders);
-  const bool is_last_leader = before.last_known_elr == Nodes{after.leader} || before.leader == after.leader;
+  const Nodes& last = before.last_known_elr;  // the last leader, and then those that can report their logs
+  const bool is_last_leader =
+      (!last.empty() && last.front() == after.leader) || before.leader == after.leader;
   const bool is_allowed = is_last_leader || unclean_elections_.contains(topic.name) ||
                           setting(image, topic, "unclean.leader.election.enable") == "true";
   if (!after.recovering || !is_allowed)

@@ -46,6 +46,30 @@ TEST_F(QuorumControllerTest, RegistrationThatCannotBe_IsRefused) {
   EXPECT_EQ(register_broker(registration(3)), ErrorCode::kNone);
 }
 
+TEST_F(QuorumControllerTest, BrokerBelowTheOldestPeerLevel_IsRefused) {
+  auto request = registration(1);
+  auto& level = std::ranges::find_if(request.features, [](const auto& feature) {
+                  return feature.name == kTributaryFeature;
+                })->max_supported_version;
+  level = kOldestPeerLevel - 1;
+  EXPECT_EQ(register_broker(request), ErrorCode::kUnsupportedVersion);
+  level = kOldestPeerLevel;
+  EXPECT_EQ(register_broker(request), ErrorCode::kNone);
+}
+
+TEST(OutdatedPeers, AreTheOtherUnfencedBrokersOfALowLevel) {
+  Replay cluster;
+  for (const int32_t id : {1, 2, 3}) {
+    auto outdated = other_broker_record(id);
+    outdated.features.push_back({kTributaryFeature, 0, kOldestPeerLevel - 1, {}});
+    outdated.fenced = id == 3;
+    ASSERT_TRUE(cluster.apply(outdated));
+  }
+  ASSERT_TRUE(cluster.apply(broker_record(4)));
+  ASSERT_TRUE(cluster.apply(other_broker_record(5)));
+  EXPECT_EQ(outdated_peers(*cluster.image(), NodeId{1}), std::vector{2});
+}
+
 TEST_F(QuorumControllerTest, SecondProcessWithTheId_WaitsForTheSession) {
   start_brokers(1);
   auto other = registration(1, 1);

@@ -4,7 +4,6 @@
 
 #include <random>
 
-#include "tributary/control/supported_features.h"
 #include "tributary/link/plan.h"
 #include "unit/control/test_cluster.h"
 
@@ -78,9 +77,7 @@ class PlannedAccounts : public testing::Test {
   void SetUp() override {
     source_ = {"edge", {{NodeId{11}, {}}}, {}};
     add_topic("t", 1, 40);
-    auto broker = control::broker_record(1);
-    broker.features.push_back({control::kTributaryFeature, 0, control::kWritesAccounts, {}});
-    ASSERT_TRUE(here_.apply(broker));
+    ASSERT_TRUE(here_.apply(control::broker_record(1)));
     ASSERT_TRUE(here_.apply(control::topic_record("all", test_id(50))));
     ASSERT_TRUE(here_.apply(control::partition(test_id(50), 0, {1})));
   }

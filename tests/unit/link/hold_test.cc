@@ -21,20 +21,5 @@ TEST(LinkHold, CheckedArchives_KeepOnlyTheLastEight) {
     EXPECT_EQ(archives_match(list, checked_archive(std::to_string(number))), number >= 12);
 }
 
-TEST(Hold, Kind_DoesNotDependOnTheReason) {
-  EXPECT_EQ(parse_hold("1", "the store has not answered").kind, HoldKind::kUndecided);
-  EXPECT_EQ(parse_hold("2", "waiting for an operator").kind, HoldKind::kStartedEmpty);
-  EXPECT_EQ(parse_hold("4", "replaced").kind, HoldKind::kReplaced);
-  EXPECT_EQ(parse_hold("0", "").kind, HoldKind::kNone);
-}
-
-TEST(Hold, BrokerWithoutKinds_IsUnderstoodByItsReason) {
-  EXPECT_EQ(parse_hold("", "").kind, HoldKind::kNone);
-  EXPECT_EQ(parse_hold("", "waiting for s3://backup to tell").kind, HoldKind::kUndecided);
-  EXPECT_EQ(parse_hold("", "another cluster with this id has replaced this one, as").kind,
-            HoldKind::kReplaced);
-  EXPECT_EQ(parse_hold("", "this cluster has started empty").kind, HoldKind::kStartedEmpty);
-}
-
 }  // namespace
 }  // namespace tributary::link

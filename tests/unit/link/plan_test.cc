@@ -2,7 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include "tributary/control/supported_features.h"
 #include "unit/control/test_cluster.h"
 
 namespace tributary::link {
@@ -24,11 +23,7 @@ class PlanTest : public testing::Test {
     source_.cluster_id = "edge";
     source_.brokers[NodeId{11}] = {};
     source_.topics["t"] = topic(1, 2);
-    for (const int32_t id : {1, 2}) {
-      auto broker = control::broker_record(id);
-      broker.features.push_back({control::kTributaryFeature, 1, 1, {}});
-      ASSERT_TRUE(here_.apply(broker));
-    }
+    for (const int32_t id : {1, 2}) ASSERT_TRUE(here_.apply(control::broker_record(id)));
   }
   static SourceTopic topic(uint8_t id, size_t partitions) {
     SourceTopic topic{test_id(id), {}, std::map<std::string, std::string>{}};

@@ -2,7 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include "tributary/control/supported_features.h"
 #include "tributary/link/plan.h"
 #include "unit/control/test_cluster.h"
 
@@ -18,11 +17,7 @@ using State = MirrorTopicState;
 class PromotionTest : public testing::Test {
  protected:
   void SetUp() override {
-    for (const int32_t id : {1, 2}) {
-      auto broker = control::broker_record(id);
-      broker.features.push_back({control::kTributaryFeature, 1, 1, {}});
-      ASSERT_TRUE(here_.apply(broker));
-    }
+    for (const int32_t id : {1, 2}) ASSERT_TRUE(here_.apply(control::broker_record(id)));
     ASSERT_TRUE(here_.apply(control::topic_record("t", test_id(50))));
     for (const int32_t id : {0, 1}) ASSERT_TRUE(here_.apply(control::partition(test_id(50), id, {id + 1})));
   }

@@ -244,9 +244,8 @@ TEST(TombstoneNoteTest, AnyBytes_AreANoteOrNone) {
     wire::FetchResponse::PartitionData answer;
     answer.unknown_tags.add(wire::kTombstonesTag, bytes);
     const auto note = TombstoneNote::find(answer);
-    ASSERT_EQ(note.has_value(), size >= TombstoneNote::kShortest);
+    ASSERT_EQ(note.has_value(), size >= sizeof(TombstoneNote::Encoded));
     if (!note) continue;
-    bytes.resize(size < sizeof(TombstoneNote::Encoded) ? TombstoneNote::kShortest : size);
     bytes.resize(sizeof(TombstoneNote::Encoded));
     EXPECT_TRUE(std::ranges::equal(note->encode(), bytes));
   }

@@ -1,4 +1,4 @@
-// The texts have the form that version 0.2.1 sends. Other versions must go on reading and writing them.
+// The texts have the form that version 0.3.0 sends. Other versions must go on reading and writing them.
 #include <gtest/gtest.h>
 
 #include "tributary/reports/activity.h"

@@ -16,15 +16,10 @@ TEST(ArchiveNotes, RandomOnes_ComeBackWholeOrNotAtAll) {
       const Offset from = number();
       notes.gaps.push_back({from, from + 1 + number()});
     }
-    const ArchiveNotes earlier = notes;
-    const size_t earlier_size = encode_archive_notes(earlier).size() - sizeof(int32_t) - sizeof(int64_t);
     while (!random.one_in(3)) notes.in_doubt.push_back(number());
     notes.unended = number();
     std::vector<uint8_t> bytes = encode_archive_notes(notes);
-    EXPECT_EQ(decode_archive_notes(ByteView(bytes).first(earlier_size)), earlier)
-        << "as version 0.2.0 sends them";
-    const size_t cut = random.below(bytes.size());
-    EXPECT_EQ(decode_archive_notes(ByteView(bytes).first(cut)).has_value(), cut == earlier_size) << seed;
+    EXPECT_FALSE(decode_archive_notes(ByteView(bytes).first(random.below(bytes.size())))) << seed;
     bytes.resize(bytes.size() + random.below(3));  // fields of a later version
     EXPECT_EQ(decode_archive_notes(bytes), notes) << seed;
   }

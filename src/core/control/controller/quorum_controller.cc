@@ -699,10 +699,8 @@ void QuorumController::Impl::enable_elr(quorum::Moment now) {
 // Apache Kafka's brokers assume that a controller is dead if its log does not grow.
 bool QuorumController::Impl::has_other_kinds_of_brokers() {
   if (std::exchange(looked_at, head) == head) return has_others;
-  return has_others = std::ranges::any_of(head->brokers(), [](const auto& entry) {
-           const auto& features = entry.second->features;
-           return std::ranges::find(features, kTributaryFeature, &FeatureRange::name) == features.end();
-         });
+  return has_others = std::ranges::any_of(
+             head->brokers(), [](const auto& entry) { return !is_tributary(entry.second->features); });
 }
 
 // Apache Kafka's brokers expect these records. Voters need a few: if the log did not grow, they could not

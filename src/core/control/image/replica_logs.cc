@@ -1,15 +1,6 @@
 #include "image/replica_logs.h"
 
-#include "tributary/control/supported_features.h"
-
 namespace tributary::control {
-
-bool reports_logs(const Image& image, NodeId id) {
-  const auto broker = image.find_broker(id);
-  if (!broker) return false;
-  const auto own = std::ranges::find(broker->features, kTributaryFeature, &FeatureRange::name);
-  return own != broker->features.end() && own->max_level >= kReportsLogEnds;
-}
 
 bool ReplicaLogs::take(NodeId broker, const wire::recovery::LogEnds& report) {
   Report& known = brokers_[broker];

@@ -8,9 +8,6 @@
 
 namespace tributary::control {
 
-// Returns whether the broker is registered and is of a version that reports its logs.
-bool reports_logs(const Image& image, NodeId broker);
-
 class ReplicaLogs {
  public:
   // The broker's process runs, so it has reported or will do so.

@@ -3,6 +3,7 @@
 #include "image/replica_logs.h"
 #include "plans/partition_changes.h"
 #include "tributary/base/assert.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::control {
@@ -150,7 +151,7 @@ class DirectoryAssigner {
   DirectoryAssigner(const OperationContext& context, NodeId broker)
       : broker_(context.image.find_broker(broker)),
         moved_(context),
-        emptied_(context, {.emptied = broker, .reports_loss = reports_logs(context.image, broker)}),
+        emptied_(context, {.emptied = broker, .reports_loss = is_tributary(context.image, broker)}),
         one_node_(context.one_node) {}
 
   ErrorCode assign(const TopicPtr& topic, int32_t index, const Uuid& directory);

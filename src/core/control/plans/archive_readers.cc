@@ -9,12 +9,6 @@
 
 namespace tributary::control {
 
-bool reads_archive(const Image& image, NodeId id) {
-  const auto broker = image.find_broker(id);
-  return broker && std::ranges::find(broker->features, kTributaryFeature, &FeatureRange::name) !=
-                       broker->features.end();
-}
-
 bool enables_archive(std::string_view value) {
   return config::normal_form(*config::find_topic_setting("remote.storage.enable"), value) == "true";
 }
@@ -27,7 +21,7 @@ bool needs_archive(const ConfigMap* configs) {
 Checked<void> check_archive_readers(const Image& image, const ConfigMap* configs,
                                     std::span<const NodeId> replicas) {
   if (!needs_archive(configs)) return {};
-  const auto other = std::ranges::find_if(replicas, [&](NodeId id) { return !reads_archive(image, id); });
+  const auto other = std::ranges::find_if(replicas, [&](NodeId id) { return !is_tributary(image, id); });
   if (other == replicas.end()) return {};
   return refuse(wire::ErrorCode::kInvalidReplicaAssignment,
                 fmt::format("Broker {} cannot have replicas of a topic with remote.storage.enable: only "

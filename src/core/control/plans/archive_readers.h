@@ -9,7 +9,6 @@
 
 namespace tributary::control {
 
-bool reads_archive(const Image& image, NodeId broker);
 // Takes a value of remote.storage.enable as a client has typed it.
 bool enables_archive(std::string_view value);
 // `configs` are the topic's, or null.

@@ -65,6 +65,12 @@ bool supports_levels(const Image& image, const BrokerRegistrationRequest& reques
   });
 }
 
+bool is_outdated(const BrokerRegistrationRequest& request) {
+  return std::ranges::any_of(request.features, [](const auto& feature) {
+    return feature.name == kTributaryFeature && feature.max_supported_version < kOldestPeerLevel;
+  });
+}
+
 // A failed disk may come back with its records. Only a broker without any old directory has lost everything.
 ProcessEnd end_of_last_process(const BrokerImage& known, const BrokerRegistrationRequest& request) {
   const auto is_there = [&](const Uuid& directory) {
@@ -74,12 +80,6 @@ ProcessEnd end_of_last_process(const BrokerImage& known, const BrokerRegistratio
       std::ranges::none_of(known.log_directories, is_there))
     return ProcessEnd::kEmptyDisk;
   return request.previous_broker_epoch == known.epoch ? ProcessEnd::kClean : ProcessEnd::kCrash;
-}
-
-bool will_report_logs(const BrokerRegistrationRequest& request) {
-  const auto own =
-      std::ranges::find(request.features, kTributaryFeature, &BrokerRegistrationRequest::Feature::name);
-  return own != request.features.end() && own->max_supported_version >= kReportsLogEnds;
 }
 
 std::vector<EndpointImage> endpoints_of(const BrokerRegistrationRequest& request) {
@@ -115,20 +115,16 @@ void BrokerSessions::begin(const Image& image, int64_t now_ms) {
     Session& session = sessions_[id];
     session.heard_ms = now_ms;
     if (broker->fenced) session.fenced_at = image.offset();
-    if (beats_often(*broker)) session.suspect_ms = now_ms;
+    if (is_tributary(broker->features)) session.suspect_ms = now_ms;
     logs_.note_running(id);
   }
 }
 
 // ---- how long a session lasts
 
-bool BrokerSessions::beats_often(const BrokerImage& broker) const {
-  const auto own = std::ranges::find(broker.features, kTributaryFeature, &FeatureRange::name);
-  return own != broker.features.end() && own->max_level >= kFrequentHeartbeats;
-}
-
+// Tributary's brokers send heartbeats more often than Apache Kafka's.
 int64_t BrokerSessions::timeout_of(const BrokerImage& broker, const Session& session) const {
-  if (!beats_often(broker)) return times_.session_ms;
+  if (!is_tributary(broker.features)) return times_.session_ms;
   if (!session.is_busy) return times_.silence_ms;
   return std::max(times_.silence_ms, session.has_beaten ? kBusySessionMs : kSearchSessionMs);
 }
@@ -273,7 +269,8 @@ ErrorCode BrokerSessions::check(const Image& image, const BrokerRegistrationRequ
     return ErrorCode::kDuplicateBrokerRegistration;
   if (record_versions(metadata_version(image)).directories && !has_valid_directories(image, request))
     return ErrorCode::kInvalidRegistration;
-  return supports_levels(image, request) ? ErrorCode::kNone : ErrorCode::kUnsupportedVersion;
+  if (!supports_levels(image, request) || is_outdated(request)) return ErrorCode::kUnsupportedVersion;
+  return ErrorCode::kNone;
 }
 
 bool BrokerSessions::succeeds_unfenced(const Image& image, const BrokerRegistrationRequest& request,
@@ -302,7 +299,7 @@ Planned<BrokerRegistrationResponse> BrokerSessions::register_broker(const Operat
     record.broker_epoch = next;
     if (known)
       planned.records =
-          end_process(context, id, end_of_last_process(*known, request), will_report_logs(request));
+          end_process(context, id, end_of_last_process(*known, request), is_tributary(request.features));
     sessions_[id] = {};
     logs_.forget(id);
   }
@@ -332,7 +329,7 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
   const auto allowance = wire::find_own_tag(request.unknown_tags, wire::kAllowanceTag);
   session.allowance_ms = allowance ? parse_number<int64_t>(as_text(*allowance)).value_or(0) : 0;
   session.suspect_ms =
-      beats_often(*broker) ? now_ms + kSuspectAfterMs + allowance_of(session) / 2 : INT64_MAX;
+      is_tributary(broker->features) ? now_ms + kSuspectAfterMs + allowance_of(session) / 2 : INT64_MAX;
   quiet_until_ms_ = std::min({quiet_until_ms_, end_of(*broker), session.suspect_ms});
   session.applied = request.current_metadata_offset;
   disks_[broker->id] = disk_use_in(request);
@@ -386,7 +383,7 @@ void BrokerSessions::take_logs(const OperationContext& context, const BrokerHear
   const auto report =
       decode_tag<wire::recovery::LogEnds>(wire::find_own_tag(request.unknown_tags, wire::kLogEndsTag));
   if (report) has_news_of_logs_ |= logs_.take(id, *report);
-  if (!reports_logs(context.image, id)) return;
+  if (!is_tributary(context.image, id)) return;
   response.unknown_tags.add(wire::kLogEndsTag,
                             as_bytes(context.arena.keep(std::to_string(logs_.number_of(id)))));
 }
@@ -394,7 +391,7 @@ void BrokerSessions::take_logs(const OperationContext& context, const BrokerHear
 // A Tributary broker that is not fenced answers as the leader of what its metadata says. After a cut, its
 // heartbeats can get through before the metadata does.
 bool BrokerSessions::knows_its_roles(const BrokerImage& broker, const Session& session) const {
-  return !beats_often(broker) || session.applied >= session.fenced_at;
+  return !is_tributary(broker.features) || session.applied >= session.fenced_at;
 }
 
 // First the broker's partitions get other leaders. It may stop when all other brokers know them.

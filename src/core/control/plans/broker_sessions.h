@@ -85,7 +85,6 @@ class BrokerSessions {
     Offset handed_over = -1;  // from this offset on, the other brokers know that this one leads nothing
   };
 
-  bool beats_often(const BrokerImage& broker) const;
   bool knows_its_roles(const BrokerImage& broker, const Session& session) const;
   int64_t timeout_of(const BrokerImage& broker, const Session& session) const;
   int64_t end_of(const BrokerImage& broker) const;

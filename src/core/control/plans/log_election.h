@@ -20,7 +20,7 @@ struct ReplicaEvidence {
   bool is_candidate = false;
   bool was_last_leader = false;
   bool is_being_added = false;
-  bool reports = false;  // false for brokers of Apache Kafka and of earlier versions
+  bool reports = false;  // false for brokers of Apache Kafka
   bool is_running = false;
   bool may_lead = false;        // it is unfenced, and its directory is online
   const LogEnd* log = nullptr;  // null until it has reported

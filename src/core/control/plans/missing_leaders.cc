@@ -6,6 +6,7 @@
 #include <map>
 
 #include "plans/lost_brokers.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::control {
 namespace {
@@ -55,7 +56,7 @@ std::vector<ReplicaEvidence> MissingLeaders::evidence_of(const TopicImage& topic
                                         contains(partition.last_known_elr, id),
                         .was_last_leader = may_restore_last && partition.last_known_elr.front() == id,
                         .is_being_added = contains(partition.adding_replicas, id),
-                        .reports = reports_logs(context_.image, id),
+                        .reports = is_tributary(context_.image, id),
                         .is_running = may_lead || logs_.is_running(id),
                         .may_lead = may_lead,
                         .log = log_of(id, topic, index)});

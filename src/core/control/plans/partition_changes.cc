@@ -5,6 +5,7 @@
 #include "plans/update_features.h"
 #include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
+#include "tributary/control/supported_features.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
 
@@ -176,7 +177,7 @@ void PartitionChanges::update_eligible(const PartitionImage& before, PartitionIm
 bool PartitionChanges::gives_evidence(const PartitionImage& partition, NodeId node) const {
   if (partition.replicas.size() == 1 || !contains(partition.replicas, node)) return false;
   const bool has_ended = node == brokers_.crashed || node == brokers_.emptied;
-  return has_ended ? brokers_.reports_loss : reports_logs(context_.image, node);
+  return has_ended ? brokers_.reports_loss : is_tributary(context_.image, node);
 }
 
 // An emptied replica cannot win, but its report shows that the other candidates are complete.

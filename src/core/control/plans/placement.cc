@@ -5,6 +5,7 @@
 
 #include "image/config_view.h"
 #include "plans/archive_readers.h"
+#include "tributary/control/supported_features.h"
 
 namespace tributary::control {
 namespace {
@@ -59,7 +60,7 @@ std::vector<placement::Broker> all_brokers(const OperationContext& context) {
          .rack = broker->rack.value_or(""),
          .is_running = broker->active(),
          .is_drained = is_cordoned(*broker) || is_drained(context.image, id) || broker->replaced,
-         .reads_archive = reads_archive(context.image, id),
+         .reads_archive = is_tributary(context.image, id),
          .load = {load.replicas, load.leaders, disk.bytes},
          .space = {disk.capacity, disk.free}});
   }

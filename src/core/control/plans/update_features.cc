@@ -28,7 +28,7 @@ constexpr SupportedFeature kSupported[] = {
     {kShareVersionFeature, 0, 2},
     {kStreamsVersionFeature, 0, 1},
     {kTransactionVersionFeature, 0, 2},
-    {kTributaryFeature, 0, kWritesAccounts},  // the range must contain 0, the finalized level
+    {kTributaryFeature, 0, kOwnLevel},  // the range must contain 0, the finalized level
 };
 
 constexpr int8_t kUpgrade = 1;
@@ -218,6 +218,22 @@ int16_t level_of(const Image& image, std::string_view feature) {
   return found == image.features().end() ? int16_t{0} : found->second;
 }
 
+bool is_tributary(const Image& image, NodeId id) {
+  const auto broker = image.find_broker(id);
+  return broker && is_tributary(broker->features);
+}
+
+std::vector<int32_t> outdated_peers(const Image& image, NodeId self) {
+  const auto is_too_low = [](const FeatureRange& feature) {
+    return feature.name == kTributaryFeature && feature.max_level < kOldestPeerLevel;
+  };
+  std::vector<int32_t> outdated;
+  for (const auto& [id, broker] : image.brokers())
+    if (id != self && !broker->fenced && std::ranges::any_of(broker->features, is_too_low))
+      outdated.push_back(raw(id));
+  return outdated;
+}
+
 std::vector<SupportedFeature> registered_features(bool has_authorizer) {
   std::vector<SupportedFeature> features(std::begin(kSupported), std::end(kSupported));
   if (has_authorizer) features.push_back(kAuthorizerFeature);
@@ -239,7 +255,7 @@ RecordList enable_elr_of_grown_cluster(const OperationContext& context,
   if (find_value(cluster, kMinInsyncReplicas) == nullptr && !image.find_broker(context.node)) return {};
   for (const auto& [id, broker] : image.brokers()) {
     const ConfigMap* own = image.find_config(ResourceType::kBroker, std::to_string(raw(id)));
-    if (!reports_logs(image, id) || find_value(own, kMinInsyncReplicas) != nullptr) return {};
+    if (!is_tributary(image, id) || find_value(own, kMinInsyncReplicas) != nullptr) return {};
   }
   FeatureUpdater updater(context, voters);
   return updater.update(kElrFeature, 1, kUpgrade) ? updater.take_records() : RecordList{};

@@ -2,6 +2,7 @@
 
 #include "topics/declared_facts.h"
 #include "tributary/archive/incarnation.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/base/random.h"
 #include "tributary/link/hold.h"
 #include "tributary/ops/configs.h"
@@ -14,7 +15,10 @@ Result<link::HoldState> read_hold_state(Session& session) {
   const std::string reason(link::kHoldKey), kind(link::kHoldKindKey);
   TRIBUTARY_ASSIGN(auto values, read_config_values(session.cluster(), {ConfigResource::Type::kBroker, ""},
                                                    {reason, kind}));
-  return link::parse_hold(values[kind], values[reason]);
+  if (values[reason].empty()) return link::HoldState{};
+  if (const auto number = parse_number<uint8_t>(values[kind]))
+    return link::HoldState{link::HoldKind{*number}, values[reason]};
+  return fail(Errc::kUnsupported, "the cluster awaits recovery, and its brokers are too old for this CLI");
 }
 
 Result<link::HoldState> await_decided_hold(Session& session) {

@@ -81,7 +81,7 @@ Result<ArchiveStatus> read_whole_status(Session& session, std::optional<Error>* 
     TRIBUTARY_ASSIGN(ArchiveStatus status, read_archive_status(session, unreached));
     if (unreached != nullptr && *unreached)
       return status;  // the partitions of that broker would look unattended
-    // This fails if the brokers are of an earlier version, or have no archive, which the status tells.
+    // This fails if the brokers have no archive, which the status tells.
     const auto chosen = read_chosen_topics(session);
     if (!chosen && chosen.error().code != Errc::kUnsupported) return tl::unexpected<Error>(chosen.error());
     const auto unattended = find_unattended(status, chosen.value_or(std::vector<ChosenTopic>{}));

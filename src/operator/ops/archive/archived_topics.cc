@@ -75,11 +75,9 @@ Status inspect_span(Session& session, const ArchiveSource& source, ArchivedTopic
             fmt::format("{}/{}/{}/{}/{}/{}/{}", source.cluster, topic.name, topic.id, first, topic.partitions,
                         source.lost_ms > 0 ? reports::kFromLogStart : source.from, source.until)));
     for (const auto& item : items) add_finding(item, topic);
-    if (topic.ends.size() > first) continue;
-    topic.ends.clear();
-    session.report.warn(
-        fmt::format("{}: this broker's version cannot check the archive for gaps", topic.name));
-    break;
+    if (topic.ends.size() == first)
+      return fail(Errc::kCorruption, fmt::format("the broker has not reported what the archive has of {}-{}",
+                                                 topic.name, first));
   }
   return {};
 }

@@ -32,7 +32,7 @@ struct ArchivedTopic {
   std::string record = {}, layout = {};  // see archive::TopicManifest
   int32_t replicas = 0;                  // 0: not known
 
-  // What the span has. Older brokers do not tell; `ends` is then empty.
+  // What the span has.
   std::vector<Offset> ends = {};            // by partition
   std::vector<TimestampMs> end_times = {};  // of the last objects; 0: not known
   int64_t offsets = 0;                      // with those of the gaps

@@ -105,8 +105,6 @@ Result<ArchiveStatus> read_archive_status(Session& session, std::optional<Error>
     status.last_uploads += static_cast<int64_t>(told.last_uploads);
     for (const auto& problem : told.problems)
       status.faults.push_back({answer->broker, problem.kind, problem.reason});
-    if (told.problems.empty() && !told.fault.empty())
-      status.faults.push_back({answer->broker, "", told.fault});
     for (const ArchiveTopicLag& topic : told.topics) add_lag(topic, topics);
   }
   if (stores.empty() && unreached != nullptr && *unreached) return tl::unexpected(**unreached);

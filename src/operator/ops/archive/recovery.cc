@@ -242,7 +242,6 @@ Result<Recovery> recover(Session& session, const RecoverOptions& options) {
                                            options.name, here.cluster_id, options.id));
   ArchiveSource source{.cluster = options.cluster.empty() ? options.id : options.cluster,
                        .names_namesakes = false};
-  TRIBUTARY_TRY(check_brokers_take_orders(session));
   TRIBUTARY_ASSIGN(const bool was_held, awaits_restore(session));
   TRIBUTARY_TRY(check_lost_id(session, options, source.cluster, was_held));
   TRIBUTARY_ASSIGN(const LostTopics topics, find_lost_topics(session, source.cluster));

@@ -101,16 +101,6 @@ std::string describe_wait(const std::vector<LinkStatus>& links, std::span<const 
 
 }  // namespace
 
-// The question came with the orders. No cluster has this id, so the answer is quick.
-Status check_brokers_take_orders(Session& session) {
-  TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, reports::kLastState.key({"none"})));
-  const auto old = std::ranges::find(answers, reports::kUnknownQuestion, &ArchiveAnswer::fault);
-  if (old == answers.end()) return {};
-  return fail(Errc::kUnsupported, fmt::format("broker {} is too old for recovery with this version of the "
-                                              "CLI; upgrade the brokers, or use the CLI of their version",
-                                              old->broker));
-}
-
 Result<std::set<std::string>> find_closed(Session& session, const std::vector<std::string>& topics) {
   TRIBUTARY_ASSIGN(const OrdersNow now, read_orders(session));
   std::set<std::string> closed;

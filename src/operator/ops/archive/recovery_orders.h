@@ -8,8 +8,6 @@
 
 namespace tributary::ops {
 
-// Fails unless all brokers can carry out orders.
-Status check_brokers_take_orders(Session& session);
 // Returns those of these topics that a recovery has closed.
 Result<std::set<std::string>> find_closed(Session& session, const std::vector<std::string>& topics);
 

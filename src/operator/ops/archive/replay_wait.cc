@@ -19,9 +19,7 @@ std::string progress_of(const Result<std::vector<LinkStatus>>& links, const std:
     return fmt::format("the brokers do not know link {}, or have not loaded it yet", name);
   if (link->state == "running")
     return "offsets left to read: " + (link->lag() ? std::to_string(*link->lag()) : "unknown");
-  return fmt::format(
-      "link {} is {}: {}{}", name, link->state, link->reason,
-      link->state == "refused" ? "; a broker of an older version copies nothing until it is upgraded" : "");
+  return fmt::format("link {} is {}: {}", name, link->state, link->reason);
 }
 
 // Names the partitions that have read all that they can, but have not come to their end.

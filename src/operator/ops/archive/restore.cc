@@ -23,7 +23,7 @@ using RestoreOrders = std::vector<RestoreOrder>;
 
 // The topic may still exist here, with records that came after its last upload.
 Status note_later_records(Session& session, const ArchiveSource& source, const ArchivedTopic& archived) {
-  if (source.until < INT64_MAX || archived.ends.empty()) return {};
+  if (source.until < INT64_MAX) return {};
   TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector{archived.name}));
   const TopicInfo* topic = here.find(archived.name);
   if (topic == nullptr || topic->id.to_string() != archived.id) return {};
@@ -334,9 +334,7 @@ Result<std::vector<RestoredTopic>> restore_chosen(Session& session, RestoreOptio
   TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics, is_held, refused));
   if (!options.is_recovery && !planned.empty())
     session.report.note("a restore can also bring back records that had been trimmed or had expired");
-  const bool has_orders = std::ranges::any_of(planned, &RestoreOrder::sets_aside);
-  if (has_orders) TRIBUTARY_TRY(check_brokers_take_orders(session));
-  options.wait |= is_held || has_orders;
+  options.wait |= is_held || std::ranges::any_of(planned, &RestoreOrder::sets_aside);
   // Before the topics, whose retention may depend on them.
   if (options.all && (is_held || !options.is_recovery))
     TRIBUTARY_TRY(restore_settings(session, options, source.cluster, is_held));

@@ -18,7 +18,7 @@ struct BrokerAccess {
   // Apache Kafka's brokers show neither of these.
   std::string super_users = {};
   bool allows_by_default = false;
-  std::vector<reports::OwnLogin> logins = {};  // none from Apache Kafka, and from Tributary up to 0.2.0
+  std::vector<reports::OwnLogin> logins = {};  // none from Apache Kafka
   AccessRules open_uses = {};                  // what only allow.everyone.if.no.acl.found has allowed here
   bool has_http_users = false;                 // of the admin port or the schema registry
 

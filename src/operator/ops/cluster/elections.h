@@ -18,7 +18,7 @@ Result<Answer<wire::ElectLeadersResponse>> elect_leaders(Cluster& cluster, int8_
 
 std::vector<PartitionId> leaderless_partitions(const Metadata& metadata);
 // Leaves out partitions that have got a leader meanwhile. Returns kUnsupported if the controller is one of
-// Apache Kafka or of an earlier version.
+// Apache Kafka.
 Result<ElectionPreviews> preview_elections(Cluster& cluster, const std::vector<PartitionId>& partitions);
 
 // Returns a problem for each set of brokers that partitions wait for. Pure.

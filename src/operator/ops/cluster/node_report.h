@@ -28,8 +28,8 @@ struct ClockOffset {
   int64_t least_ms = 0, most_ms = 0;
 };
 
-// What a broker or a controller says about itself. Those of Apache Kafka, and earlier versions of Tributary,
-// tell their settings, but no problems.
+// What a broker or a controller says about itself. Those of Apache Kafka tell
+// their settings, but no problems.
 struct NodeReport {
   bool is_other_node = false;  // the node that answered has another id, and has told nothing
   std::optional<bool> is_broker, is_controller;

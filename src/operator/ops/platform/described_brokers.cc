@@ -24,9 +24,9 @@ std::string version_in(const ConfigEntries& settings) {
 
 void compare_version(const BrokerFacts& broker, const std::string& version, BrokerDeviations& found) {
   if (broker.version == version) return;
-  found.add(broker.id, {Weight::kRemark, "brokers", "", "version",
-                        broker.version.empty() ? "too old to report its version" : broker.version, version,
-                        std::string(kDeployFiles)});
+  found.add(broker.id,
+            {Weight::kRemark, "brokers", "", "version", broker.version.empty() ? "unknown" : broker.version,
+             version, std::string(kDeployFiles)});
 }
 
 std::string remedy_for(const BrokerFacts& broker, const ConfigEntry* entry) {

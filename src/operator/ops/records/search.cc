@@ -41,7 +41,6 @@ Result<ScanCursor> cursor_of(const TopicInfo& topic, const SearchOptions& option
   if (cursor.topic_id != whole.topic_id)
     return fail(Errc::kInvalidArgument,
                 "cursor: it belongs to another topic, or to a topic that was deleted; search again");
-  if (!cursor.times.is_limited()) cursor.times = times;  // older brokers do not write them
   if (!options.tail) return cursor;
   // A tail reads partitions that were added from their beginning.
   const int32_t last = cursor.ranges.empty() ? -1 : cursor.ranges.back().partition;

@@ -65,7 +65,7 @@ Status write_refused_markers(Session& session, const std::string& id) {
 
 // Acts as the producer's successor. The coordinator accepts one only when all markers are written. It is
 // asked for a new producer id, so that no epoch that partitions remember stands in the way of the next
-// producer. Coordinators of Apache Kafka and of earlier versions only add one to the epoch.
+// producer. Coordinators of Apache Kafka only add one to the epoch.
 Result<wire::InitProducerIdResponse> succeed_producer(Session& session, const std::string& id, Deadline end) {
   wire::InitProducerIdRequest request;
   request.transactional_id = id;
