@@ -5,8 +5,6 @@ JOBS ?= $(shell awk -v cores=$$(nproc) '/^MemTotal/ { fit = int($$2 / 1500000); 
 AS_OWNER := $(if $(filter 0:$(SUDO_UID),$(filter-out 0:0,$(shell id -u):$(shell stat -c %u .))),setpriv --reuid $(SUDO_UID) --regid $(SUDO_GID) --init-groups env HOME=$(shell echo ~$(SUDO_USER)))
 BUILD = $(AS_OWNER) cmake/build --jobs $(JOBS)
 NAME =
-SECONDS_EACH ?= 60
-SECURE_OPTION = $(if $(filter 1,$(SECURE)),--secure)
 PORT =
 ONE_BROKER = examples/one-broker $(if $(CONFIG),--config $(CONFIG)) $(if $(PORT),--port $(PORT)) $(if $(filter undefined,$(origin REGISTRY)),,--registry=$(REGISTRY))
 PREFIX ?= /usr/local
@@ -141,49 +139,6 @@ asan tsan:
 	@$(BUILD) --preset $@ tested
 	@JOBS=$(JOBS) .ci/unit build/$@
 
-# Former names. The suites in SUITES_name stand for a name that is no suite or marker.
-
-SUITES_interop = interop brokers examples
-SUITES_upgrade = upgrade upgrade-first
-SUITES_disks = broken-disk
-SUITES_links = links links-old gathered-clients monitoring
-SUITES_archive = 'archive*' store-ceph
-SUITES_hourly = avro-java parquet hdfs
-SUITES_secure-interop = secure-clients secure-links
-SUITES_exactly-once = connect flink
-AFTER_BUILD = races planted recovery interop upgrade disks links archive hourly secure-interop transactions compaction checks tiered
-AFTER_PROGRAMS = year marathon salt kubernetes compose charts exactly-once differential console
-
-$(AFTER_BUILD): build
-$(AFTER_PROGRAMS): suite-tools programs
-$(AFTER_BUILD) $(AFTER_PROGRAMS):
-	@tests/run $(or $(SUITES_$@),$@) -- $(OPTIONS) $(if $(TESTS),"$(TESTS)")
-
-platform: platform-demo
-
-sim: build
-	@.ci/simulate --seconds $(SECONDS_EACH)
-
-fuzz:
-	@.ci/install llvm
-	@.ci/fuzz --seconds $(SECONDS_EACH)
-
-bad-days: build
-	@build/release/bin/daemon_sim --first $$(date +%s)000 --seconds $(SECONDS_EACH) --jobs $(JOBS) $(if $(SECURE_OPTION),--with tls)
-
-fault: build
-	@tests/run fault-self-test
-	@tests/run fault -- $(SECURE_OPTION) --seconds $(SECONDS_EACH)
-	@tests/run fault -- $(SECURE_OPTION) --seconds $(SECONDS_EACH) --controllers kafka
-
-mixed: build
-	@tests/run mixed $(if $(PARTS),,mixed-ours) -- $(SECURE_OPTION) --seconds $(SECONDS_EACH) $(if $(PARTS),--only "$(PARTS)")
-	@$(if $(PARTS)$(SECURE_OPTION),true,tests/run kafka-brokers mixed-controllers)
-
-wan: build
-	@tests/bench/wan
-	@tests/interop/kafka/links --seconds 300
-
 .PHONY: help run cluster store demo programs broker build hardened optimized install package image clean check test lint format suite bench tools suite-tools bench-tools java
 .PHONY: regions-demo secure-demo streams-demo queue-demo archive-demo platform-demo
-.PHONY: $(AFTER_BUILD) $(AFTER_PROGRAMS) asan tsan platform sim fuzz bad-days fault mixed wan
+.PHONY: asan tsan

@@ -3,7 +3,7 @@
 
 - Every link in a Markdown file leads to a file of this tree, and to a heading of that file. Links to other sites are not followed.
 - Paths and names of source files exist, in the code of pages and in the comments of sources, scripts and configurations.
-- A page that any other file names exists, with that heading, and is not one of the pointers at the former paths.
+- A page that any other file names exists, with that heading.
 """
 import pathlib
 import re
@@ -41,8 +41,6 @@ def anchors(page: pathlib.Path) -> set[str]:
 def faults_of_target(link: str, target: pathlib.Path, anchor: str) -> Iterator[str]:
     if not target.exists():
         yield f"{link}: there is no such file"
-    elif target.suffix == ".md" and target.read_text().startswith("This page is now"):
-        yield f"{link}: this is only a pointer for released programs"
     elif anchor and anchor not in anchors(target):
         yield f"{link}: there is no such heading"
 
@@ -62,7 +60,7 @@ def missing_files(text: str) -> Iterator[str]:
 
 def missing_pages(text: str) -> Iterator[str]:
     for name, anchor in PAGE.findall(text):
-        found = [path for path in FILES if path.match(name) and path.parent != DOCS]
+        found = [path for path in FILES if path.match(name)]
         yield from faults_of_target(f"{name}#{anchor}".rstrip("#"), found[0] if found else DOCS / name.removeprefix("docs/"), anchor)
 
 
