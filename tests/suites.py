@@ -281,6 +281,7 @@ GROUPS = {
 # turns after the gate, because with any other the length of a run would be unknown.
 MINUTES = {
     "regions": 9, "documentation": 5, "threads": 22, "packaging": 5, "upgrades": 9, "first-release": 22,
+    "upgrade-0.3.0": 6,
     # In these, the time to compile is half of its CPU time.
     "memory": 30, "static-analysis": 23, "sanitized-broker": 26, "sanitized-libraries": 17,
     # The fuzz targets were built together, and that time is shared out by the size of the sources.

@@ -7,6 +7,8 @@
 namespace tributary::config {
 namespace {
 
+constexpr std::string_view kOriginForm = R"((?i:https?)://(\[[^\]]+\]|[^/?#@:\s]+)(:\d{1,5})?/?)";
+
 std::string_view kind_in(std::string_view setting) {
   setting.remove_prefix(std::string_view("tributary.archive.").size());
   return setting.substr(0, setting.find('.'));
@@ -34,7 +36,7 @@ class StoreChecks {
       if (value_of("endpoint").find(".core.windows.net/" + value_of("container")) != std::string::npos)
         complain("endpoint", "the address of the account, without the container");
     } else {
-      expect("endpoint", kind_ == "s3" ? R"((https?://[^/?#@\s]+/?)?)" : R"(https?://[^/?#@\s]+/?)",
+      expect("endpoint", kind_ == "s3" ? fmt::format("({})?", kOriginForm) : std::string(kOriginForm),
              fmt::format("http(s)://host[:port] without a path; put the bucket in {} and a path prefix in {}",
                          bucket_, name_of("prefix")));
     }
@@ -54,7 +56,7 @@ class StoreChecks {
         ->name;
   }
   std::string value_of(std::string_view end) const { return values_.get_string(name_of(end)); }
-  void expect(std::string_view end, const char* pattern, std::string_view wanted) {
+  void expect(std::string_view end, const std::string& pattern, std::string_view wanted) {
     if (!re2::RE2::FullMatch(value_of(end), pattern)) complain(end, wanted);
   }
   void complain(std::string_view end, std::string_view wanted) {

@@ -71,7 +71,8 @@ std::string CatchUp::missing_member(const control::Image& image) const {
 }
 
 std::string CatchUp::describe_start(const std::string& step) const {
-  if (std::string text = first_problem(node_.problems, kUnreached); !text.empty()) return text;
+  for (const std::string_view kind : {kUnreached, kOutdatedPeers})
+    if (std::string text = first_problem(node_.problems, kind); !text.empty()) return text;
   std::string text = first_problem(node_.problems, kPeerConnection);
   if (text.empty()) text = cluster_.metadata_source->health().hindrance();
   return text.empty() ? step : step + ", but " + text;

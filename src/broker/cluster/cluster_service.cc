@@ -175,7 +175,6 @@ void ClusterService::wait_until_reached() {
 
 // After a stop of the whole cluster, the others count as running until they register again or are fenced.
 void ClusterService::become_ready() {
-  constexpr std::string_view kOutdatedPeers = "outdated_peers";
   const std::vector<int32_t> outdated = control::outdated_peers(*member->image(), node.node_id);
   awaits_peers_ = !outdated.empty();
   if (!awaits_peers_) {

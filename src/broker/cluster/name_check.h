@@ -12,6 +12,7 @@ namespace tributary::broker {
 
 // The problem of a starting broker that others do not reach.
 inline constexpr std::string_view kUnreached = "unreached";
+inline constexpr std::string_view kOutdatedPeers = "outdated_peers";  // it also keeps a broker from serving
 
 // True if other brokers depend on DNS to reach this one. Any thread.
 bool advertises_a_name(const ClusterService& cluster);

@@ -40,8 +40,11 @@ Result<std::string> password_in(std::string text, std::string_view where) {
 }  // namespace
 
 Result<std::string> read_password(const std::string& path) {
-  TRIBUTARY_ASSIGN(std::string text, path == "-" ? read_one_line(STDIN_FILENO) : ops::read_text_file(path));
-  return password_in(std::move(text), path == "-" ? "on standard input" : "in " + path);
+  auto text = path == "-" ? read_one_line(STDIN_FILENO) : ops::read_text_file(path);
+  if (text) return password_in(std::move(*text), path == "-" ? "on standard input" : "in " + path);
+  if (text.error().message.ends_with("UTF-8"))
+    text.error().message += ". If that changes the password, also set it with 'tributary user passwd'";
+  return text;
 }
 
 Result<std::string> prompt_password(std::string_view prompt, std::string_view advice) {

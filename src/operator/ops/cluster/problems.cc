@@ -116,6 +116,9 @@ std::string advice_for_offline(const RegisteredBroker& broker, const Survey& sur
 void add_broker_problems(const Survey& survey, Problems& problems) {
   const std::set<int32_t> with_replicas = brokers_with_replicas(survey.metadata);
   for (const RegisteredBroker& broker : survey.brokers) {
+    // Such a broker runs, and says itself what it waits for.
+    if (std::ranges::count(survey.report_of(broker.id).problems, "outdated_peers", &Problem::kind) > 0)
+      continue;
     if (!broker.alive && !survey.report_of(broker.id).is_broker.value_or(true)) {
       problems.push_back(
           {broker.id, "broker_offline", Severity::kWarning,

@@ -18,7 +18,7 @@ Result<std::string> read_text_file(const std::string& path, DecodeText decode) {
   if (in && in.peek() != std::istream::traits_type::eof()) bytes << in.rdbuf();
   if ((path != "-" && !file.is_open()) || in.bad())
     return fail(Errc::kInvalidArgument, fmt::format("cannot read {}: {}", path, std::strerror(errno)));
-  return decode_file(path, bytes.str(), decode);
+  return decode_file(path == "-" ? "standard input" : path, bytes.str(), decode);
 }
 
 }  // namespace tributary::ops
