@@ -54,7 +54,7 @@ tributary_room(core/txn LINKS tributary_coordinator)
 tributary_room(core/formats LINKS tributary_wire simdjson nlohmann_json::nlohmann_json)
 tributary_room(core/schema FOLDERS avro protobuf json store rest COLD_FOLDERS json rest TOGETHER protobuf/.*
                LINKS tributary_formats tributary_crypto protobuf)
-tributary_room(core/link LINKS tributary_replica tributary_control tributary_schema simdjson nlohmann_json::nlohmann_json)
+tributary_room(core/link LINKS tributary_replica tributary_control tributary_reports tributary_schema simdjson nlohmann_json::nlohmann_json)
 tributary_room(core/declared COLD LINKS tributary_link tributary_crypto)
 tributary_room(core/archive COLD LINKS tributary_storage tributary_schema cctz nlohmann_json::nlohmann_json)
 

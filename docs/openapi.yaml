@@ -930,7 +930,7 @@ paths:
       summary: Finish copying from the source cluster, then make mirrors writable
       requestBody:
         content:
-          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+          application/json: {schema: {$ref: '#/components/schemas/Promotion'}}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MirrorState'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -946,7 +946,7 @@ paths:
       summary: Make mirrors writable without waiting for the source cluster
       requestBody:
         content:
-          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+          application/json: {schema: {$ref: '#/components/schemas/Failover'}}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MirrorState'}}}}}
         default: {$ref: '#/components/responses/Error'}
@@ -959,12 +959,28 @@ paths:
     post:
       operationId: failback
       tags: [links]
-      summary: Turn topics back into mirrors, deleting the records that the source lacks
+      summary: Turn topics back into mirrors, after saving the records that the source lacks
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/Failback'}}
       responses:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Cut'}}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/links/{link}/handover:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    post:
+      operationId: handOver
+      tags: [links]
+      summary: Hand topics over to their mirrors in the link's source, once that cluster asks for them
+      requestBody:
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/MirrorChoice'}}
+      responses:
+        '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MirrorState'}}}}}
         default: {$ref: '#/components/responses/Error'}
 
   /v1/links/{link}/waive:
@@ -2036,6 +2052,9 @@ components:
         partitions: {type: array, items: {$ref: '#/components/schemas/LinkPartition'}}
         refused_topics: {type: array, items: {$ref: '#/components/schemas/RefusedTopic'}}
         notes: {type: array, items: {$ref: '#/components/schemas/RefusedTopic'}, description: Notes about the topics that the link copies.}
+        failbacks: {type: array, items: {$ref: '#/components/schemas/FailbackProgress'}, description: Those that are in progress or still have a side topic.}
+        can_fail_back: {type: array, items: {type: string}, description: The topics whose copies the source cluster has promoted.}
+        can_hand_over: {type: array, items: {type: string}, description: The writable topics that the source cluster mirrors.}
         waived_ms: {type: [integer, 'null'], description: When an operator last waived the link.}
         is_waived: {type: boolean, description: Nothing waits for the source cluster until it returns.}
     MirrorChoice:
@@ -2043,12 +2062,32 @@ components:
       type: object
       properties:
         topics: {type: array, items: {type: string}, description: Mirrors in this cluster. The default is the whole link.}
+    Promotion:
+      allOf: [{$ref: '#/components/schemas/MirrorChoice'}]
+      type: object
+      properties:
+        handover: {type: boolean, description: Waits until the source cluster hands the topics over.}
+    Failover:
+      allOf: [{$ref: '#/components/schemas/MirrorChoice'}]
+      type: object
+      properties:
+        replace: {type: boolean, description: The original topics refuse writes when their cluster learns of the failover.}
     Failback:
       allOf: [{$ref: '#/components/schemas/MirrorChoice'}]
       type: object
       properties:
-        force: {type: boolean, description: "Continues even if the promoted copy was trimmed, open transactions cannot be aborted, writes cannot be blocked, or groups may skip records."}
+        force: {type: boolean, description: Aborts open transactions instead of waiting for them.}
         lossless: {type: boolean, description: Changes nothing if this cluster has open transactions or records that the other one lacks.}
+        take_back: {type: boolean, description: 'Afterward, the mirrors become writable when the other cluster hands them over.'}
+    FailbackProgress:
+      type: object
+      required: [topic, step, waits_for, saved_topic, kept_topic]
+      properties:
+        topic: {type: string}
+        step: {type: string, description: See guides/failover.md#watch-a-failback.}
+        waits_for: {type: string}
+        saved_topic: {type: [string, 'null']}
+        kept_topic: {type: [string, 'null']}
     MirrorState:
       type: object
       required: [topic, state]
@@ -2060,19 +2099,22 @@ components:
     Cut:
       allOf: [{$ref: '#/components/schemas/PartitionId'}]
       type: object
-      required: [common_end, end, cut_offsets, cut_records, aborted_records, first_aborted, trimmed_offsets]
+      required: [common_end, end, cut_offsets, cut_records, aborted_records, first_aborted, trimmed_offsets, saved_records, saved_topic, kept_topic]
       properties:
         common_end: {type: integer}
         end: {type: integer}
         cut_offsets: {type: integer}
-        cut_records: {type: [integer, 'null'], description: The number of records to truncate. Null if they could not be read.}
+        cut_records: {type: integer, description: The number of records to truncate.}
         aborted_records:
-          type: [integer, 'null']
-          description: The number of records before `common_end` whose commit marker is truncated, so that they become aborted. Null if unknown.
+          type: integer
+          description: The number of records before `common_end` whose commit marker is truncated, so that they become aborted.
         first_aborted: {type: [integer, 'null'], description: The offset of the first such record.}
         trimmed_offsets:
           type: [integer, 'null']
           description: The number of offsets that are deleted from the start, because the other cluster has trimmed them. Null if unknown.
+        saved_records: {type: integer, description: The number of committed records that are copied into `saved_topic` first.}
+        saved_topic: {type: [string, 'null']}
+        kept_topic: {type: [string, 'null'], description: The topic for the records that the other cluster has trimmed.}
     Rewind:
       type: object
       required: [flow, to]

@@ -238,6 +238,7 @@ GROUPS = {
         Suite("secure-demo", 500, "examples/secure-demo", "foreign"),
         Suite("platform", 500, PLATFORM, "platform"),
         Suite("platform-cut", 600, f"{PLATFORM} --seconds 90 --cut 45 --shards 3", "platform namespaces"),
+        Suite("platform-drill", 600, f"{PLATFORM} --drill", "platform"),
         Suite("platform-disaster", 600, f"{PLATFORM} --disaster", "platform"),
     ],
     "endurance": [Suite("platform-hour", 4500, f"{PLATFORM} --soak --seconds 3600 --shards 2", "platform")],
@@ -281,7 +282,7 @@ GROUPS = {
 # turns after the gate, because with any other the length of a run would be unknown.
 MINUTES = {
     "regions": 9, "documentation": 5, "threads": 22, "packaging": 5, "upgrades": 9, "first-release": 22,
-    "upgrade-0.3.0": 6,
+    "upgrade-0.3.0": 6, "upgrade-0.2.1": 4,
     # In these, the time to compile is half of its CPU time.
     "memory": 30, "static-analysis": 23, "sanitized-broker": 26, "sanitized-libraries": 17,
     # The fuzz targets were built together, and that time is shared out by the size of the sources.

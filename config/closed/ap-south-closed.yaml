@@ -35,3 +35,20 @@ acls:
 
 quotas:
   - {user: bidder, producer_byte_rate: 50MiB}
+
+# The logins of the links. Each is sent only to its hosts.
+tributary.credentials:
+  central:
+    hosts:
+      - broker-1.central.example
+      - broker-2.central.example
+      - broker-3.central.example
+      - '*.marathon.mesos'
+      - stream-central.marathon.l4lb.thisdcos.directory
+      - '*.default.svc.cluster.local'
+      - '*.stream.svc.cluster.local'
+    security.protocol: SASL_SSL
+    ssl.truststore.location: '${TLS_TRUSTSTORE}'
+    sasl.mechanism: SCRAM-SHA-512
+    sasl.username: link-to-ap-south
+    sasl.password: '${LINK_FROM_CENTRAL_PASSWORD}'

@@ -46,3 +46,11 @@ topics:
   bids: {partitions: 6}
   orders: {partitions: 6}
   payments: {partitions: 6}
+
+# Each link copies from another cluster, and runs in the brokers here. It logs in if the variable with its password is set.
+links:
+  central:
+    bootstrap: [broker-1.central.example:9092, broker-2.central.example:9092, broker-3.central.example:9092]
+    credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_CENTRAL_PASSWORD:+central}'
+    cluster_id: zkI22hzmRUC6jbqWt1R2VA
+    failback: ['us-west[.]orders', 'us-west[.]payments']

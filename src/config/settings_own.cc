@@ -26,10 +26,10 @@ constexpr Setting kRows[] = {
     {.name = "schema.registry.listen", .type = kString, .default_value = "", .own = true, .listed = false,
      .doc = "Address of the schema registry's REST API, as host:port; the usual port is 8081. It uses the TLS "
             "settings and the users of the admin port. Set it on all nodes. An empty value disables the registry."},
-    {.name = "schema.registry.id.range", .type = kInt, .default_value = "0", .allowed = "[0,20]", .own = true,
+    {.name = "schema.registry.id.range", .type = kInt, .default_value = "-1", .allowed = "[-1,20]", .own = true,
      .listed = false,
      .doc = "New schemas get IDs above this number times 100 million. Use a different number in each of the clusters "
-            "that are connected by links."},
+            "that are connected by links. With -1, they begin above 2.1 billion, at a point that follows from the cluster ID."},
     {.name = "schema.registry.incompatible.error.code", .type = kString, .default_value = "409", .allowed = "409|40901",
      .own = true, .listed = false,
      .doc = "The `error_code` for an incompatible schema. Confluent Schema Registry sends 40901 from version 8.2 on, "

@@ -1,9 +1,9 @@
 // Any text is a link or is refused, and a link comes back from its own text. Whatever the headers of a record
 // say, a replay gives it a partition that exists. Mirror records, layouts, accounts and the orders of a
-// recovery come back, too.
+// recovery and of a failback come back, too.
 #include "tributary/base/assert.h"
 #include "tributary/link/account.h"
-#include "tributary/link/mirror_topic.h"
+#include "tributary/link/failback.h"
 #include "tributary/link/placement.h"
 #include "tributary/link/recovery_order.h"
 
@@ -42,6 +42,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       TRIBUTARY_ASSERT(one.end(1) >= 0);
   }
   check_accounts(as_text(bytes));
+  if (const auto order = link::parse_failback_order(as_text(bytes)))
+    TRIBUTARY_ASSERT(link::parse_failback_order(link::to_json(*order)).value().tails == order->tails);
+  if (const auto cut = link::parse_cut(as_text(bytes)))
+    TRIBUTARY_ASSERT(link::parse_cut(link::to_json(*cut)).value().tails == cut->tails);
   if (const auto order = link::parse_recovery_order(as_text(bytes)))
     TRIBUTARY_ASSERT(link::parse_recovery_order(link::to_json(*order)).value() == *order);
   const link::GatherLayout layout = link::parse_layout(as_text(bytes));

@@ -57,8 +57,8 @@ ROWS = """\
 `link list` | array of {LinkRow}
 `link describe` | {Link}
 `link create`, `alter`, `pause`, `resume`, `waive`, `delete` | array of {NamedOutcome}
-`link promote`, `failover`; `pause` and `resume` with `--topic` | array of {MirrorState}
-`link failback` | array of {Cut}; a count is `null` if it is unknown, and `first_aborted` is `null` unless `aborted_records` is above 0
+`link promote`, `failover`, `failback --handover`; `pause` and `resume` with `--topic` | array of {MirrorState}
+`link failback` | array of {Cut}; `trimmed_offsets` is `null` if it is unknown, and `first_aborted` is `null` unless `aborted_records` is above 0
 `link rewind` | array of {Rewind}
 `replay` | {Replay}; in a dry run with a filter, each partition also has `matching_records`
 `archive status` | {Archive}. `broker` is -1 if a problem affects the whole cluster
@@ -72,6 +72,7 @@ start_offset end_offset message`))
 `quota` (`entity name value`), `acl` ({Rule})
 `restore` | array of {RestoredTopic}; with `--wait` also `records records_exact transactions_in_doubt`
 `group restore` | array of `group topic partition offset error`
+`platform failover`, `failback` | array of `old_topic new_topic state saved_records saved_topic`
 `platform leftovers` | one object per line, as for `consume`
 `platform recover` | `cluster_id`, `topics` (as for `restore`), `partitions` (`topic partition end_offset archived_until`, `later_copies` \
 (`cluster topic end_offset`)), `deleted_topics unarchived_topics`

@@ -31,6 +31,7 @@ security:
     ADMIN_PASSWORD: admin-password
     MONITOR_PASSWORD: monitor-password
     BIDDER_PASSWORD: bidder-password
+    LINK_FROM_CENTRAL_PASSWORD: link-password-from-central
     LINK_TO_CENTRAL_PASSWORD: link-password-to-central
 
 # The chart overrides the listeners, addresses, racks and directories in these.
@@ -85,6 +86,14 @@ files:
         bids: {partitions: 6}
         orders: {partitions: 6}
         payments: {partitions: 6}
+
+      # Each link copies from another cluster, and runs in the brokers here. It logs in if the variable with its password is set.
+      links:
+        central:
+          bootstrap: [broker-1.central.example:9092, broker-2.central.example:9092, broker-3.central.example:9092]
+          credentials: '${LINK_CREDENTIALS:-}${LINK_FROM_CENTRAL_PASSWORD:+central}'
+          cluster_id: zkI22hzmRUC6jbqWt1R2VA
+          failback: ['ap-south[.]orders', 'ap-south[.]payments']
   - name: ap-south-closed.yaml
     text: |
       # Closes the cluster ap-south: TLS and SCRAM on all listeners, access rules, and HTTPS on the admin port. Give it as a second
@@ -124,3 +133,20 @@ files:
 
       quotas:
         - {user: bidder, producer_byte_rate: 50MiB}
+
+      # The logins of the links. Each is sent only to its hosts.
+      tributary.credentials:
+        central:
+          hosts:
+            - broker-1.central.example
+            - broker-2.central.example
+            - broker-3.central.example
+            - '*.marathon.mesos'
+            - stream-central.marathon.l4lb.thisdcos.directory
+            - '*.default.svc.cluster.local'
+            - '*.stream.svc.cluster.local'
+          security.protocol: SASL_SSL
+          ssl.truststore.location: '${TLS_TRUSTSTORE}'
+          sasl.mechanism: SCRAM-SHA-512
+          sasl.username: link-to-ap-south
+          sasl.password: '${LINK_FROM_CENTRAL_PASSWORD}'

@@ -31,6 +31,13 @@ security:
     ADMIN_PASSWORD: admin-password
     MONITOR_PASSWORD: monitor-password
     BILLING_PASSWORD: billing-password
+    LINK_TO_AP_NORTHEAST_PASSWORD: link-password-to-ap-northeast
+    LINK_TO_AP_SOUTH_PASSWORD: link-password-to-ap-south
+    LINK_TO_EU_CENTRAL_PASSWORD: link-password-to-eu-central
+    LINK_TO_EU_WEST_PASSWORD: link-password-to-eu-west
+    LINK_TO_SA_EAST_PASSWORD: link-password-to-sa-east
+    LINK_TO_US_EAST_PASSWORD: link-password-to-us-east
+    LINK_TO_US_WEST_PASSWORD: link-password-to-us-west
     LINK_FROM_AP_NORTHEAST_PASSWORD: link-password-from-ap-northeast
     LINK_FROM_AP_SOUTH_PASSWORD: link-password-from-ap-south
     LINK_FROM_EU_CENTRAL_PASSWORD: link-password-from-eu-central
@@ -178,10 +185,45 @@ files:
 
       users:
         billing: {password: '${BILLING_PASSWORD}'}
+        link-to-ap-northeast: {password: '${LINK_TO_AP_NORTHEAST_PASSWORD}'}
+        link-to-ap-south: {password: '${LINK_TO_AP_SOUTH_PASSWORD}'}
+        link-to-eu-central: {password: '${LINK_TO_EU_CENTRAL_PASSWORD}'}
+        link-to-eu-west: {password: '${LINK_TO_EU_WEST_PASSWORD}'}
+        link-to-sa-east: {password: '${LINK_TO_SA_EAST_PASSWORD}'}
+        link-to-us-east: {password: '${LINK_TO_US_EAST_PASSWORD}'}
+        link-to-us-west: {password: '${LINK_TO_US_WEST_PASSWORD}'}
 
       acls:
         - {principal: User:billing, operations: [read], topic: '*'}
         - {principal: User:billing, operations: [read], group: billing-, pattern: prefixed}
+        - {principal: User:link-to-ap-northeast, operations: [describe_configs], cluster: true}
+        - {principal: User:link-to-ap-northeast, operations: [read, describe_configs], topic: ap-northeast.orders}
+        - {principal: User:link-to-ap-northeast, operations: [read, describe_configs], topic: ap-northeast.payments}
+        - {principal: User:link-to-ap-northeast, operations: [describe], group: billing-, pattern: prefixed}
+        - {principal: User:link-to-ap-south, operations: [describe_configs], cluster: true}
+        - {principal: User:link-to-ap-south, operations: [read, describe_configs], topic: ap-south.orders}
+        - {principal: User:link-to-ap-south, operations: [read, describe_configs], topic: ap-south.payments}
+        - {principal: User:link-to-ap-south, operations: [describe], group: billing-, pattern: prefixed}
+        - {principal: User:link-to-eu-central, operations: [describe_configs], cluster: true}
+        - {principal: User:link-to-eu-central, operations: [read, describe_configs], topic: eu-central.orders}
+        - {principal: User:link-to-eu-central, operations: [read, describe_configs], topic: eu-central.payments}
+        - {principal: User:link-to-eu-central, operations: [describe], group: billing-, pattern: prefixed}
+        - {principal: User:link-to-eu-west, operations: [describe_configs], cluster: true}
+        - {principal: User:link-to-eu-west, operations: [read, describe_configs], topic: eu-west.orders}
+        - {principal: User:link-to-eu-west, operations: [read, describe_configs], topic: eu-west.payments}
+        - {principal: User:link-to-eu-west, operations: [describe], group: billing-, pattern: prefixed}
+        - {principal: User:link-to-sa-east, operations: [describe_configs], cluster: true}
+        - {principal: User:link-to-sa-east, operations: [read, describe_configs], topic: sa-east.orders}
+        - {principal: User:link-to-sa-east, operations: [read, describe_configs], topic: sa-east.payments}
+        - {principal: User:link-to-sa-east, operations: [describe], group: billing-, pattern: prefixed}
+        - {principal: User:link-to-us-east, operations: [describe_configs], cluster: true}
+        - {principal: User:link-to-us-east, operations: [read, describe_configs], topic: us-east.orders}
+        - {principal: User:link-to-us-east, operations: [read, describe_configs], topic: us-east.payments}
+        - {principal: User:link-to-us-east, operations: [describe], group: billing-, pattern: prefixed}
+        - {principal: User:link-to-us-west, operations: [describe_configs], cluster: true}
+        - {principal: User:link-to-us-west, operations: [read, describe_configs], topic: us-west.orders}
+        - {principal: User:link-to-us-west, operations: [read, describe_configs], topic: us-west.payments}
+        - {principal: User:link-to-us-west, operations: [describe], group: billing-, pattern: prefixed}
 
       # The logins of the links. Each is sent only to its hosts.
       tributary.credentials:

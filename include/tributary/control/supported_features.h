@@ -2,6 +2,7 @@
 #pragma once
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -35,7 +36,9 @@ inline constexpr std::string_view kTributaryFeature = "tributary.version";
 inline constexpr SupportedFeature kAuthorizerFeature{"tributary.authorizer", 0, 1};
 // The level of kTributaryFeature that this version registers, and the lowest one of a broker that may run
 // beside it, which is that of 0.3.0.
-inline constexpr int16_t kOwnLevel = 5, kOldestPeerLevel = 5;
+inline constexpr int16_t kOwnLevel = 6, kOldestPeerLevel = 5;
+// From this level on, brokers carry out failbacks, and know which offsets of groups a link has copied.
+inline constexpr int16_t kFailbackLevel = 6;
 
 // Takes the features of a registration. Returns false for Apache Kafka's.
 bool is_tributary(const auto& features) {
@@ -45,5 +48,7 @@ bool is_tributary(const auto& features) {
 bool is_tributary(const Image& image, NodeId broker);
 // Returns the unfenced brokers below kOldestPeerLevel, except `self`.
 std::vector<int32_t> outdated_peers(const Image& image, NodeId self);
+// Returns an unfenced broker below this level, or one of Apache Kafka.
+std::optional<NodeId> broker_below(const Image& image, int16_t level);
 
 }  // namespace tributary::control

@@ -109,6 +109,7 @@ struct RequestInfo {
   std::optional<Transaction> transaction = {};
   // Limits the topics that a regular expression finds. Null allows all.
   std::function<bool(std::string_view topic)> may_describe = {};
+  int64_t connected_ms = INT64_MAX;  // the monotonic time at which the client has connected
 };
 
 using DescribedConsumerGroup = wire::ConsumerGroupDescribeResponse::DescribedGroup;
@@ -202,6 +203,12 @@ class Coordinator {
   void expire_offsets(std::string_view group);
   // Deletes the group's offsets of deleted topics, as Kafka does.
   void forget_topics(const std::vector<std::string>& topics, std::string_view group);
+  // Lowers the group's offsets that lie beyond the cuts of these topics, which are sorted. With `fences`, the
+  // members that read them must join again. `done` gets an empty text when that is visible, or else the
+  // reason to try again.
+  using Lowered = std::function<void(const std::string& obstacle)>;
+  void lower_offsets(const std::vector<std::string>& topics, std::string_view group, bool fences,
+                     Lowered done);
 
   size_t loaded_groups() const;
 

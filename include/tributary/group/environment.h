@@ -40,6 +40,14 @@ struct Revisions {
   int64_t names = 0;    // the metadata offset at which topics last came or went, or access rules changed
 };
 
+// A failback has removed the records from `common` to `end`.
+struct PartitionCut {
+  Offset common = 0, end = 0;
+  LeaderEpoch epoch = kNoLeaderEpoch;  // they had at most this one, and their successors have later ones
+  bool is_open = false;                // there are no successors yet
+  int64_t settled_ms = 0;              // the monotonic time at which that ended
+};
+
 class Environment : public coordinator::Environment {
  public:
   // These two follow the rules of append().
@@ -61,6 +69,8 @@ class Environment : public coordinator::Environment {
   virtual void for_each_topic(const std::function<void(std::string_view)>& visit) const = 0;  // by name
   virtual GroupSettings settings(GroupType type, std::string_view group) const = 0;
   virtual Revisions revisions() const = 0;
+  virtual std::optional<PartitionCut> cut_of(std::string_view topic, int32_t partition) const = 0;
+  virtual TimestampMs failed_back_ms(std::string_view topic) const = 0;  // 0 if it never has
 
   // Tries again for a while after retriable errors. `done` may be called after the coordinator has ended.
   virtual void ask_share_coordinator(share::Command command, share::Done done) = 0;

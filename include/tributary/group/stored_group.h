@@ -40,8 +40,9 @@ struct CommittedOffset {
   TimestampMs expire_timestamp = kNoTimestamp;  // only commits of clients before 2.1 set it
   Uuid topic_id{};                              // zero if the client did not send it
   int64_t order = 0;                            // higher for later records; not part of the record
+  bool is_copied = false;                       // by a link, from another cluster
   auto fields() const {
-    return std::tie(offset, leader_epoch, metadata, commit_timestamp, expire_timestamp, topic_id);
+    return std::tie(offset, leader_epoch, metadata, commit_timestamp, expire_timestamp, topic_id, is_copied);
   }
   bool operator==(const CommittedOffset& other) const { return fields() == other.fields(); }
 };

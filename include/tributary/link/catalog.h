@@ -9,7 +9,7 @@
 
 #include "tributary/base/ids.h"
 #include "tributary/base/uuid.h"
-#include "tributary/link/mirror_topic.h"
+#include "tributary/link/failback.h"
 #include "tributary/wire/messages/metadata.h"
 
 namespace tributary::link {
@@ -45,6 +45,7 @@ struct SourceTopic {
   // Comes with `starts`: the offset below which DeleteRecords has removed the records of each partition. If
   // the source does not report that, it is the log start.
   std::vector<Offset> trimmed = {};
+  std::optional<FailbackOrder> order = {};  // for the topic there; comes with `mirror`
   bool operator==(const SourceTopic&) const = default;
 };
 

@@ -129,11 +129,16 @@ struct LinkDefinition {
   int32_t fetch_max_wait_ms = 500;
   int64_t metadata_refresh_ms = 5'000;
   int64_t group_sync_ms = 5'000;
-  std::vector<std::string> groups;  // regular expressions; if empty, no group's offsets are copied
+  std::vector<std::string> groups;  // regular expressions; see copied_groups()
   std::vector<std::string> exclude_groups;
   std::vector<FlowDefinition> flows;
+  // Regular expressions for the source's mirrors of this cluster's topics; see add_failback_flow().
+  std::vector<std::string> failback = {};
   bool operator==(const LinkDefinition&) const = default;
 };
+
+// Returns the patterns of the groups whose offsets the link copies. If it names none, its mirrors get all.
+std::vector<std::string> copied_groups(const LinkDefinition& link);
 
 // Fails with kInvalidArgument and says which field is wrong and why. Unknown fields are refused, because a
 // misspelt one would have no effect.
@@ -144,6 +149,11 @@ std::string to_json(const LinkDefinition& link);
 // list.
 bool is_deleted(std::string_view json);
 bool hides(std::string_view deleted, std::string_view definition);
+
+// Brokers add this flow to a link with `failback`. It creates no topic, and copies only into those that have
+// failed back.
+inline constexpr std::string_view kFailbackFlow = "@failback";
+void add_failback_flow(LinkDefinition& link);
 
 // Brokers with a schema registry add this flow to each link that goes on for ever. It gathers and does not
 // mirror, so its topic keeps what the source has deleted or lost, and no promotion ends it.

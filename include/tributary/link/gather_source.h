@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tributary/link/aborted_records.h"
+#include "tributary/link/failback.h"
 #include "tributary/link/gather_stage.h"
 #include "tributary/link/lineage.h"
 #include "tributary/link/origin_paths.h"
@@ -35,6 +36,9 @@ struct GatherFlow {
   Lost lost = Lost::kStop;
   bool archive = false;
   std::optional<ReplayDefinition> replay;
+  // For a replay into a side topic of this failback; see RecordSelector::Saving.
+  std::shared_ptr<const Failback> failback = nullptr;
+  bool takes_tails = false;
 };
 
 // The counters of one flow on one shard. Records that are read again after a failed write count again.

@@ -1,7 +1,8 @@
 // Decides which consumer group offsets a link copies. It compares what groups have committed at the source
 // with what it remembers, so that only changes are translated and committed here. An offset moves forward
 // from what the group has committed here. It moves backward only if it did so at the source and nobody here
-// has moved it since. If several links gather into a partition, a group gets the lowest of their offsets.
+// has moved it since. A link that names no groups copies all, but only for mirrors, and leaves alone what was
+// committed here. If several links gather into a partition, a group gets the lowest of their offsets.
 // It has read nothing of a source at which it has no offset, so it does not move past that source's records.
 // The start offsets of share groups count as commits.
 //
@@ -30,6 +31,7 @@ struct Committed {
     int32_t partition = 0;
     Offset offset = 0;
     std::string_view metadata;
+    bool is_copied = false, is_before_failback = false;  // only this cluster tells these
   };
   std::vector<One> offsets;
   std::vector<std::pair<std::string_view, wire::ErrorCode>> refused;  // groups, or parts of them
@@ -80,6 +82,9 @@ struct GroupOffset {
 
 class GroupOffsets {
  public:
+  explicit GroupOffsets(bool names_groups = true) : names_groups_(names_groups) {}
+  bool names_groups() const { return names_groups_; }
+
   // Sets the partitions that are led here, and their sources.
   // `are_all` is false if the link may have others that it cannot read now.
   void follow(std::span<const Feed> feeds, bool are_all = true, std::string cluster_id = {});
@@ -94,8 +99,8 @@ class GroupOffsets {
   Offset limit_for(GroupOffset& other) const;
   // To be called after the translation. Returns whether there may be something to commit.
   bool has_moved(const GroupOffset& offset);
-  // Returns whether to commit the offset. `committed` is what the group has here; -1: nothing.
-  bool is_due(const GroupOffset& offset, Offset committed) const;
+  // Returns whether to commit the offset. `present` is what the group has here; null: nothing.
+  bool is_due(const GroupOffset& offset, const Committed::One* present) const;
   // The offset has been committed here, or did not have to be.
   void remember(const GroupOffset& offset);
   // With `refreshes`, the round commits unchanged offsets again, so that they do not expire here.
@@ -123,6 +128,7 @@ class GroupOffsets {
   void add_unread(GroupOffset& offset) const;
   void note_read(const Key& key, GroupOffset& offset);
 
+  bool names_groups_;
   std::string cluster_id_;                                                          // of the source
   std::map<std::string, std::map<int32_t, std::vector<Feed>>, std::less<>> feeds_;  // by source partition
   std::map<Place, std::vector<Feed>> gathered_;                                     // by partition here

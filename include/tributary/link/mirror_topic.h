@@ -33,7 +33,7 @@ enum class MirrorTopicState {
   kDetaching,  // copying has ended; transactions that the source left open are aborted
   kPromoted,   // clients may write
   // Failback: the topic becomes a mirror of the copy that was promoted in the other cluster. Records that
-  // this copy never had are truncated.
+  // this copy never had are truncated, once they are saved (failback.h).
   kReturning,
   // Another topic with the same ancestors has taken the source's place. Partitions that have more records
   // than it get shifts (offset_shifts.h), and then the topic is a mirror again.
@@ -45,11 +45,19 @@ constexpr bool is_copied(MirrorTopicState state) {
 }
 constexpr bool is_on_its_way(MirrorTopicState state) {
   return state == MirrorTopicState::kPromoting || state == MirrorTopicState::kDetaching ||
-         state == MirrorTopicState::kReturning || state == MirrorTopicState::kRejoining;
+         state == MirrorTopicState::kRejoining;
 }
 constexpr bool has_left_its_source(MirrorTopicState state) {
   return state == MirrorTopicState::kDetaching || state == MirrorTopicState::kPromoted;
 }
+
+// The receiver's half of a hand-over (failback.h).
+enum class HandoverStep {
+  kNone,
+  kCatchingUp,
+  kReady,      // the giver may close its topic
+  kCancelled,  // it may open it again
+};
 
 struct MirrorTopic {
   std::string link;
@@ -86,6 +94,14 @@ struct MirrorTopic {
   // Of a restore: the record, as JSON, of the mirror that the topic becomes in place of being promoted.
   std::string resumes = {};
 
+  int64_t generation = 0;  // of the source; see generation_of()
+  bool replaces = false;   // once it is promoted, the source must no longer accept writes
+  struct Handover {
+    TimestampMs id = 0;
+    HandoverStep step = HandoverStep::kNone;
+    bool operator==(const Handover&) const = default;
+  } handover = {};
+
   bool is_restoring() const { return link == kArchiveLink && state != MirrorTopicState::kPromoted; }
   // The next four are about the topic that has the record's name and this id now.
   bool restores(const Uuid& id) const { return own_id == id && (link == kArchiveLink || is_restored); }
@@ -96,6 +112,10 @@ struct MirrorTopic {
 
   bool operator==(const MirrorTopic&) const = default;
 };
+
+// Returns how many promotions have led to the topic with this record, which may be null, and this id. That is
+// not known for a restored topic.
+std::optional<int64_t> generation_of(const MirrorTopic* record, const Uuid& id);
 
 // Returns the partition's entry of `ends`: 0 for partitions that were added later.
 Offset common_end(const MirrorTopic& mirror, int32_t partition);

@@ -3,6 +3,7 @@
 // link's coordinator. A plan has only the differences between what is and what should be. So the next plan,
 // after the cluster has changed, has the next step, and two brokers that do the same for a moment do no harm.
 #pragma once
+#include <chrono>
 #include <functional>
 #include <map>
 #include <optional>
@@ -76,18 +77,27 @@ struct Plan {
   std::vector<Feed> feeds;  // for the partitions that this broker leads
   // Topics here that are not copied, or not all of their partitions, and why.
   std::map<std::string, std::string> refused;
+  std::set<std::string> stuck;                 // those of them that stay so until an operator acts
   std::vector<std::string> warnings;           // what else degrades the link, such as a flow without a topic
   std::map<std::string, std::string> remarks;  // topics whose settings differ from the source's, and why
   std::map<std::string, std::string> deleted_sources;  // topics here, and what their source may have lost
   std::map<std::string, Target> targets;               // by name
   bool has_all_sources = false;  // the source lists all partitions that are owed, and they have leaders
-  // Topics here that have an ancestor in common with the source's. An operator can make them mirrors of these
-  // by writing this record (MirrorTopicState::kReturning). If it has a reason, the operator must name the
-  // topic. An error says why it is impossible.
+  // Topics here that have an ancestor in common with the source's. A failback (failback.h) can make them
+  // mirrors of these, with this record. If it has a reason, the operator must name the topic. An error says
+  // why it is impossible.
   std::map<std::string, Result<MirrorTopic>> returns;
-  // For these topics, the offset of each partition below which the mirror would delete the records, because
-  // they were trimmed in the source. A topic is missing while that is not known.
-  std::map<std::string, std::vector<Offset>> trims;
+  // For these topics; see FailbackOrder. A topic is missing while that is not known.
+  struct Trims {
+    std::vector<Offset> trimmed = {}, lacking = {};
+    std::string obstacle = {};  // why the mirror could not continue
+  };
+  std::map<std::string, Trims> trims;
+  // The writable topics here that have a common ancestor with one of the source. True: that is their mirror.
+  std::map<std::string, bool> counterparts;
+  std::set<std::string> replaced;                  // topics here whose place the source has taken
+  std::optional<std::chrono::milliseconds> hurry;  // an order waits, so the source is asked this often
+  bool copies_groups_by_default = false;           // all coordinators here can tell copied offsets
 
   // The changes for the coordinator.
   struct NewTopic {
@@ -102,6 +112,7 @@ struct Plan {
     std::optional<std::string> value;  // null: the default
   };
   std::map<std::string, MirrorTopic> records;               // to write, by topic name here
+  std::vector<SettingsStep> steps;                          // of failbacks
   std::vector<std::pair<std::string, std::string>> starts;  // settings to write, in this order
   std::map<std::string, std::string> notes;                 // more settings to write
   std::vector<std::string> spent;                           // settings to delete
@@ -115,7 +126,7 @@ struct Plan {
   std::vector<ConfigChange> configs;
   bool wants_changes() const {
     return !(records.empty() && starts.empty() && notes.empty() && topics.empty() && partitions.empty() &&
-             configs.empty() && spent.empty() && deleted_topics.empty());
+             configs.empty() && spent.empty() && deleted_topics.empty() && steps.empty());
   }
 };
 
@@ -127,6 +138,7 @@ struct Destination {
   std::map<std::string, control::TopicDefault> defaults = {};  // of mirrored_configs()
   std::function<bool(const std::string& topic)> is_archived = [](const std::string&) { return false; };
   TimestampMs now_ms = 1;
+  const Failbacks* failbacks = nullptr;
 };
 
 // In the cluster's dynamic configuration, with the name of a link: the cluster that it copies from.

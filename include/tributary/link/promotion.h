@@ -1,5 +1,5 @@
 // The steps by which mirrors become independent topics (promoting, detaching, promoted; see mirror_topic.h),
-// and mirrors again (returning, rejoining). The leaders of their partitions carry out each step and report
+// and by which they rejoin a source. The leaders of their partitions carry out each step and report
 // it. When all have done so, the link's coordinator writes the next step. This needs neither the source nor a
 // definition of the link.
 #pragma once
@@ -18,15 +18,18 @@ inline constexpr std::string_view kDetaching = "detaching";  // with the end of 
 
 inline constexpr std::string_view kRejoining = "rejoining";  // the same
 // What a leader reports for its partition when a step is done.
-inline constexpr std::string_view kCopied = "copied";      // of kPromoting
-inline constexpr std::string_view kPromoted = "promoted";  // of kDetaching
-inline constexpr std::string_view kReturned = "returned";  // of kReturning
+inline constexpr std::string_view kCopied = "copied";       // of kPromoting
+inline constexpr std::string_view kPromoted = "promoted";   // of kDetaching
+inline constexpr std::string_view kCaughtUp = "caught up";  // of HandoverStep::kCatchingUp
 
 // Topic, partition, and the leader's report.
 using LeadersWords = std::set<std::tuple<std::string, int32_t, std::string>>;
 // The ends of copies that have stopped, by topic and partition. In kDetaching they are stored before open
 // transactions are aborted, because nothing else shows later which records both clusters have.
 using LeadersEnds = std::map<std::pair<std::string, int32_t>, Offset>;
+
+// Returns whether its next step waits for the leaders.
+bool awaits_leaders(const MirrorTopic& mirror);
 
 struct PromotionView {
   const MirrorTopics& mirrors;

@@ -6,6 +6,7 @@
 
 #include "tributary/link/definition.h"
 #include "tributary/link/filter.h"
+#include "tributary/link/tail.h"
 
 namespace tributary::link {
 
@@ -16,6 +17,12 @@ class RecordSelector {
     const Placement* placement = nullptr;  // null: all records
     std::string_view topic = {};
     int32_t partition = 0;
+  };
+  // A failback saves the records of a tail, or those before it. They get headers with their origin.
+  struct Saving {
+    const Tail* tail = nullptr;  // null: this is no failback
+    bool takes_tail = false;
+    std::string_view cluster_id = {}, topic = {};
   };
   struct Selection {
     const Filter* filter = nullptr;  // null: keeps all records
@@ -33,6 +40,7 @@ class RecordSelector {
     bool keeps_tombstones = false;
     // For a replay: a dead letter loses the key that its share group had to make up.
     bool removes_added_keys = false;
+    Saving saving = {};
   };
 
   // Fails with kCorruption if the records cannot be read, and with kTooLarge if they exceed the limit when
@@ -52,6 +60,9 @@ class RecordSelector {
   // Returns false if the filter is undecided.
   bool judge(const wire::BatchView& batch, const wire::RecordView& record, const Selection& question);
   wire::RecordView without_added_key(const wire::RecordView& record);
+  wire::RecordView with_origin(const wire::RecordView& record, Offset offset, const Selection& question);
+  wire::RecordView rewrite(const wire::RecordView& record, std::optional<ByteView> key,
+                           std::span<const wire::Header> headers);
 
   Filter::Scratch scratch_;
   std::vector<uint8_t> inflated_;

@@ -80,6 +80,7 @@ class Connection final
   const security::Caller& caller() const { return caller_; }
   const std::string& host() const { return host_; }  // of the peer, as Kafka writes it: "/127.0.0.1"
   const std::string& peer() const { return peer_; }  // its address and port
+  int64_t opened_ns() const { return opened_ns_; }
   int64_t last_active_ns() const { return last_active_ns_; }
   bool closed() const { return closed_; }
   bool input_ended() const { return input_ended_; }  // the client will send no more
@@ -176,6 +177,7 @@ class Connection final
   std::string peer_;
   std::string host_;
   int64_t last_active_ns_;
+  const int64_t opened_ns_ = last_active_ns_;
 
   Stage stage_ = Stage::kOpen;
   bool is_of_crowd_ = false;  // see LoginWorkers

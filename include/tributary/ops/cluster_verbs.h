@@ -24,7 +24,8 @@ Result<ClusterInfo> cluster_info(Session& session, const ClusterInfoOptions& opt
 // Fails the run (exit code 1) if a partition has no leader or a replica out of sync, a log directory is
 // full or offline, a voter does not work, or there is another problem that is more than a warning.
 struct ClusterHealthOptions {
-  std::string wait;  // how long the cluster may take to become healthy
+  std::string wait;           // how long the cluster may take to become healthy
+  bool brokers_only = false;  // Severity::kAttention is a warning
 };
 struct VoterHealth {
   int32_t id = -1;

@@ -54,7 +54,8 @@ enum class ConfigOperation : int8_t { kSet = 0, kDelete = 1, kAppend = 2, kSubtr
 struct ConfigChange {
   ConfigOperation operation;
   std::string name;
-  std::string value;  // empty for kDelete
+  std::string value;         // empty for kDelete
+  std::string only_if = {};  // see wire::kOnlyIfTag; empty: no condition
 };
 // Parses `key=value`. Values such as 7d and 10GiB become the plain numbers that Kafka's APIs take. A key that
 // is set to two values is an error.

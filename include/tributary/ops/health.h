@@ -28,7 +28,8 @@ struct PartitionHealth {
   PartitionState state = PartitionState::kHealthy;
 };
 
-enum class Severity { kWarning, kUnhealthy };
+// With kAttention, health fails, but the replicas of the node are sound.
+enum class Severity { kWarning, kAttention, kUnhealthy };
 
 inline constexpr int32_t kWholeCluster = -1;
 
@@ -39,7 +40,7 @@ struct Problem {
   std::string text;          // the cause and the next step
   std::string subject = {};  // such as a partition or a directory
 
-  bool is_unhealthy() const { return severity == Severity::kUnhealthy; }
+  bool is_unhealthy() const { return severity != Severity::kWarning; }
 };
 
 struct RegisteredBroker {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tributary/link/definition.h"
+#include "tributary/link/tail.h"
 #include "tributary/ops/links.h"
 #include "tributary/ops/session.h"
 #include "tributary/ops/topics.h"
@@ -72,6 +73,8 @@ struct LinkTopicsOptions {
   std::string name;
   std::vector<std::string> topics;  // mirrors in this cluster; if empty, all of the link
   bool dry_run = false;
+  bool handover = false;  // for link_promote: only after the source has stopped writing; see link_hand_over
+  bool replaces = false;  // for link_failover: the source's topics refuse writes when they learn of it
 };
 // If no topics are given, these apply to the link itself.
 Result<std::optional<LinkChanges>> link_pause(Session& session, const LinkTopicsOptions& options);
@@ -85,36 +88,32 @@ struct LinkFailbackOptions {
   std::string name;
   std::vector<std::string> topics;  // if empty, all topics that can return
   bool dry_run = false;
-  bool force = false;     // even if that may delete records which were trimmed from the promoted copy
-  bool lossless = false;  // only if this cluster has no records that the other one lacks
+  bool force = false;          // abort open transactions
+  bool lossless = false;       // only if nothing has to be saved
+  bool handover = false;       // selects link_hand_over
+  bool waits = false;          // for any time, and not only until the timeout
+  bool settles_doubts = true;  // a named topic fails back although it was promoted in this cluster
+  bool takes_back = false;     // as in link::FailbackOrder
 };
-// Records that both clusters have, but whose transactions were committed only in this one.
-struct AbortedByFailback {
-  int64_t records = 0;
-  std::optional<Offset> first = {};
-
-  void add(const AbortedByFailback& more);
-};
-// The offsets from `common` to `end`, which only this cluster has.
+// What a partition loses, and where that is saved.
 struct FailbackCut {
   std::string topic;
-  int32_t partition = 0;
   int32_t leader = -1;
-  Offset start = 0, common = 0, end = 0;
-  std::optional<int64_t> records;  // missing if they could not be read
-  // The other cluster has trimmed its copy up to this offset. Missing if that is unknown.
-  std::optional<Offset> trimmed_until = {};
-  std::optional<AbortedByFailback> aborted = {};  // known together with `records`
-  Offset stable = 0;                              // where the first open transaction begins, or else `end`
-
-  // Of the offsets before `common`, those that this cluster still has and the other one has trimmed.
-  std::optional<int64_t> trimmed_offsets() const;
+  link::Tail tail;
+  bool knows_trims = false;  // and so Tail::kept_until
+  bool has_open_transaction = false;
+  std::string saved_topic = {}, kept_topic = {};
 };
 Json to_json(const FailbackCut& cut);
-// Turns topics back into mirrors of the copies that the link's source has promoted. This deletes records that
-// the source never had; a dry run shows them.
+// Has the brokers turn topics back into mirrors of the copies that the link's source has promoted. They first
+// save the records that the source never had. Returns when they have begun to cut these off.
 Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
                                                               const LinkFailbackOptions& options);
+// The giver's half of a hand-over: the topics become mirrors when their own mirrors have all records. It
+// returns at once.
+Result<std::optional<LinkChanges>> link_hand_over(Session& session, const LinkFailbackOptions& options);
+// Says in one line what the link's failbacks or its mirrors wait for.
+std::string describe_failbacks(Session& session, const std::string& name);
 
 struct LinkRewindOptions {
   std::string name;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "tributary/link/failback.h"
 #include "tributary/ops/configs.h"
 #include "tributary/reports/links.h"
 
@@ -35,7 +36,8 @@ struct LinkStatus {
   bool has_source = false;       // it reaches its source, and all its topics there
   bool is_waived = false;        // nothing waits for its source until that is back
   Json audit;  // the last result of `platform verify`; only link_list() and link_describe() read it
-  std::vector<reports::BlockedPartition> blocked;
+  std::vector<reports::LinkFailback> failbacks;
+  std::optional<std::string> no_failbacks;  // as in reports::Link
 
   std::vector<std::string> source() const;  // the addresses in its definition
   size_t failed() const;
@@ -79,9 +81,19 @@ Result<LinkStatus> find_link(Session& session, const std::string& name,
                              std::optional<Error>* unreached = nullptr);
 
 // Changes records of links among the defaults of all brokers. Returns false if a broker refused; `link` is
-// reported then.
+// reported then. Fails with kExists if a setting does not meet its condition.
 Result<bool> change_records(Session& session, const std::string& link,
                             const std::vector<ConfigChange>& changes, bool dry_run = false);
+
+// Returns changes that take effect only while these settings are as in `present`.
+std::vector<ConfigChange> changes_of(const link::SettingsStep& step, const control::ConfigMap& present);
+// Repeats an attempt that reads settings and changes them, while they change in between.
+auto until_current(const auto& attempt) {
+  for (const Deadline end = std::chrono::steady_clock::now() + std::chrono::seconds(10);;) {
+    auto done = attempt();
+    if (done || done.error().code != Errc::kExists || !Cluster::pause(end)) return done;
+  }
+}
 
 // Returns the names of flows that gather. A flow without a name has its number.
 std::vector<std::string> gatherings_of(const LinkStatus& link);

@@ -90,6 +90,8 @@ struct Cluster {
   std::optional<int64_t> schema_ids;  // its range; null if it has no schema registry
   std::vector<DescribedSchema> schemas;
   std::vector<Declaration> links;       // named like the clusters that they copy from
+  std::set<std::string> copies_from;    // those of them that have flows; the others only wait for a failback
+  std::set<std::string> mirrors;        // those of them of which it has mirrors
   std::set<std::string> stands_in_for;  // those of them whose users may log in here
   // For each link, the declared topics of its source that its flows select. True if one takes all partitions.
   std::map<std::string, std::map<std::string, bool>> copied_topics;

@@ -219,8 +219,9 @@ class Partition {
   bool write_scheduled = false;  // the shard notes here that flush() is due at the end of its turn
   bool is_mirror = false;        // the shard notes here that only a link may write to the partition
   bool is_restoring = false;     // and that clients may write when the archive's records are here
-  bool is_copy = false;     // and that it began as a mirror or a restore, even if clients may write by now
-  bool is_blocked = false;  // and that clients must wait while a failback counts the records
+  bool is_copy = false;      // and that it began as a mirror or a restore, even if clients may write by now
+  bool is_blocked = false;   // and that nobody may write, because another cluster takes or has taken over
+  Offset refilled_end = -1;  // and that a consumer up to this offset must wait until a failback has ended
 
  private:
   struct Waiting {

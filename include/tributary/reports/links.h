@@ -37,29 +37,38 @@ struct LinkTopic {  // a topic that is not copied, or a note on one
 
 struct LinkReturn {  // a topic that can become a mirror of its promoted copy, or the reason why not
   std::string topic, reason;
-  RawJson record = {};  // has to be written to make it a mirror
-  // By partition, the offset below which the mirror would delete the records, because they were trimmed in
-  // the source. Zeros at the end are left out. Only the link's coordinator knows this.
+  RawJson record = {};  // that it would get
+  // As in link::FailbackOrder. Only the link's coordinator knows these, and they are missing if they are
+  // long.
   std::optional<std::vector<int64_t>> trimmed = {};
-  std::optional<int64_t> trimmed_age_ms = {};  // how long ago the source was asked for them
-  bool is_blocked = false;                     // its copy has been promoted, but it cannot become a mirror
+  std::vector<int64_t> lacking = {};
+  std::optional<int64_t> trimmed_age_ms = {};     // how long ago the source was asked for them
+  bool is_blocked = false;                        // its copy has been promoted, but it cannot become a mirror
+  std::string obstacle = {};                      // as in link::Plan::Trims
+  bool is_writable = false, is_mirrored = false;  // see link::Plan::counterparts
 
   void fields(auto& f) {
     if (f.has(is_blocked)) f("blocked", is_blocked);
+    if (f.has(!lacking.empty())) f("lacking", lacking);
+    if (f.has(is_writable)) f("mirrored", is_mirrored, "writable", is_writable);
+    if (f.has(!obstacle.empty())) f("obstacle", obstacle);
     f("reason", reason);
     if (f.has(!record.text.empty())) f("record", record);
     f("topic", topic);
-    if (f.has(trimmed.has_value())) f("trimmed", trimmed, "trimmed_age_ms", trimmed_age_ms);
+    if (f.has(trimmed.has_value())) f("trimmed", trimmed);
+    if (f.has(trimmed_age_ms.has_value())) f("trimmed_age_ms", trimmed_age_ms);
   }
 };
 
-// Its leader rejects writes (link/write_block.h), and has committed all that it has accepted.
-struct BlockedPartition {
-  std::string topic;
-  int32_t partition = 0;
-  std::string block;  // its value
+// A failback that is in progress, or whose side topics still exist (link/failback.h).
+struct LinkFailback {
+  std::string topic, step, waits_for;
+  std::string saved_topic, kept_topic;
 
-  void fields(auto& f) { f("block", block, "partition", partition, "topic", topic); }
+  void fields(auto& f) {
+    f("kept_topic", kept_topic, "saved_topic", saved_topic, "step", step, "topic", topic, "waits_for",
+      waits_for);
+  }
 };
 
 // A link with long lists takes several parts. Those after the first have no state, but only the name and more
@@ -76,17 +85,20 @@ struct Link {
   int64_t waived_ms = 0;    // of the last waiver; 0: there was none
   bool has_source = false;  // its coordinator reaches the source, and all its topics there
   bool is_waived = false;   // nothing waits for its source
-  std::vector<BlockedPartition> blocked = {};
+  std::vector<LinkFailback> failbacks = {};
+  // Why this cluster cannot carry out a failback; empty if it can. Null: the broker does not know orders.
+  std::optional<std::string> no_failbacks = {};
 
   void fields(auto& f) {
     const bool first = f.has(!state.empty());
-    if (f.has(!blocked.empty())) f("blocked", blocked);
     if (first) f("cluster_id", cluster_id, "coordinator", coordinator, "definition", definition);
+    if (f.has(!failbacks.empty())) f("failbacks", failbacks);
     if (first || !flows.empty()) f("flows", flows);
     if (first) f("group_errors", group_errors, "group_offsets", group_offsets);
     if (f.has(has_source)) f("has_source", has_source);
     if (f.has(is_waived)) f("is_waived", is_waived);
     f.required("name", name);
+    if (f.has(no_failbacks.has_value())) f("no_failbacks", no_failbacks);
     if (f.has(!notes.empty())) f("notes", notes);
     if (first) f("reason", reason);
     if (first || !returns.empty()) f("returns", returns);

@@ -13,8 +13,10 @@ struct HealthEntry {
   std::optional<size_t> quorum_size = {};  // the number of voters that the cluster should have
   std::string kind = {}, severity = {}, subject = {}, text = {};  // of a problem
   std::optional<int64_t> clock_ms = {};                           // the node's wall clock when it answered
+  bool allows_restarts = false;  // the problem is unhealthy, but the node's replicas are sound
 
   void fields(auto& f) {
+    if (f.has(allows_restarts)) f("allows_restarts", allows_restarts);
     if (f.has(!version.empty())) f("metadata_offset", metadata_offset, "version", version);
     if (f.has(clock_ms.has_value())) f("clock_ms", clock_ms);
     if (f.has(quorum_size.has_value())) f("quorum_size", quorum_size);

@@ -13,6 +13,9 @@ inline constexpr std::string_view kDefaultContext = ".";
 
 // Each cluster of a platform assigns ids from a range of its own.
 inline constexpr int32_t kIdsInRange = 100'000'000;
+// The ids above the ranges that can be configured. All clusters without a range share them, and each counts
+// on from a start of its own. So here, only a cluster's own ids count as its highest.
+inline constexpr int32_t kSharedIdRange = 21;
 
 struct SubjectName {
   std::string_view context;  // empty if the text names none

@@ -76,6 +76,14 @@ inline constexpr uint32_t kOnlyAtOffsetTag = 10'120;
 // In DescribeConfigs, a call of the schema registry, and its reply in the response
 // (registry/through_brokers.h).
 inline constexpr uint32_t kSchemaCallTag = 10'121;
+// For a setting in IncrementalAlterConfigs, a checksum_of_setting(): the resource changes only if the setting
+// still has that value, or already the new one. Otherwise, the error is INVALID_UPDATE_VERSION.
+inline constexpr uint32_t kOnlyIfTag = 10'130;
+// In OffsetCommit and in a stored offset, without a value: a link has copied it. For a group in OffsetFetch,
+// it asks for this tag and the next one in the partitions of the response.
+inline constexpr uint32_t kCopiedOffsetTag = 10'131;
+// Without a value: the offset was committed before the last failback of its topic.
+inline constexpr uint32_t kBeforeFailbackTag = 10'132;
 
 inline std::optional<ByteView> find_own_tag(const UnknownTags& tags, uint32_t tag = kOwnTag) {
   const auto all = tags.view();

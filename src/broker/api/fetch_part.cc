@@ -183,10 +183,11 @@ namespace {
 
 // The leader may have more records than a follower, or than a former leader whose lease has ended. These must
 // not tell a consumer that its offset is too high, because the consumer would go back and read records again.
+// During a failback, it would skip to the end instead of finding the truncation.
 bool may_mislead(Shard& here, const replica::Partition& partition, const FetchItem& item) {
   const bool is_too_high = item.answer.error_code == ErrorCode::kOffsetOutOfRange &&
                            item.of->ask.offset >= partition.log().start_offset();
-  if (is_too_high && !partition.is_leader()) return true;
+  if (is_too_high && (!partition.is_leader() || item.of->ask.offset <= partition.refilled_end)) return true;
   return (is_too_high || item.answer.diverging_epoch.end_offset >= 0) &&
          !here.services().cluster.may_lead(here.now_ns());
 }

@@ -14,7 +14,10 @@ namespace tributary::broker {
 
 // The views in the result are valid as long as the request.
 inline group::RequestInfo info_of(const Request& request) {
-  return {request.version(), request.client_id(), request.connection().host()};
+  return {.version = request.version(),
+          .client_id = request.client_id(),
+          .client_host = request.connection().host(),
+          .connected_ms = request.connection().opened_ns() / 1'000'000};
 }
 
 // Returns an empty text if there is no topic with this id. The name is valid as long as the request.

@@ -6,6 +6,7 @@
 #include "api/handlers.h"
 #include "api/services.h"
 #include "api/silent_leaders.h"
+#include "links/shard_links.h"
 #include "partitions/full_disks.h"
 #include "replication/leader_hints.h"
 #include "shard/shard.h"
@@ -63,7 +64,8 @@ std::optional<storage::AppendError> fault_of(const std::optional<ByteView>& reco
   return std::nullopt;
 }
 
-std::optional<storage::AppendError> refuse_topic(const replica::Partition& partition, bool allowed) {
+std::optional<storage::AppendError> refuse_topic(Shard& owner, const replica::Partition& partition,
+                                                 ByteView records, bool allowed) {
   if (partition.is_restoring) {  // producers try again
     return storage::AppendError{
         ErrorCode::kNotEnoughReplicas,
@@ -79,12 +81,13 @@ std::optional<storage::AppendError> refuse_topic(const replica::Partition& parti
             partition.name().topic),
         {}};
   }
-  if (partition.is_blocked) {  // producers try again
+  if (partition.is_blocked) {
+    // Producers try again. But a failback waits for transactions, so these had better abort at once.
+    WriteBlock block = owner.links().block_of(partition.name().topic).value();
+    const bool is_final =
+        block.is_final || (block.awaits_transactions && wire::BatchView::parse(records)->is_transactional());
     return storage::AppendError{
-        ErrorCode::kNotEnoughReplicas,
-        fmt::format("{} is blocked by a failback, which is about to turn it into a mirror",
-                    partition.name().topic),
-        {}};
+        is_final ? ErrorCode::kInvalidRequest : ErrorCode::kNotEnoughReplicas, std::move(block.reason), {}};
   }
   if (allowed || !control::is_internal_topic(partition.name().topic)) return std::nullopt;
   return storage::AppendError{ErrorCode::kInvalidTopicException,
@@ -93,8 +96,8 @@ std::optional<storage::AppendError> refuse_topic(const replica::Partition& parti
 }
 
 std::optional<storage::AppendError> refuse_append(Shard& owner, const replica::Partition& partition,
-                                                  bool may_write_internal) {
-  if (auto fault = refuse_topic(partition, may_write_internal)) return fault;
+                                                  ByteView records, bool may_write_internal) {
+  if (auto fault = refuse_topic(owner, partition, records, may_write_internal)) return fault;
   if (owner.replicas().is_replaced() || owner.replicas().may_be_replaced(partition))
     return storage::AppendError{ErrorCode::kNotLeaderOrFollower, {}, {}};
   if (!partition.is_leader() || owner.services().partitions.full_disks->has_room(partition.log()))
@@ -139,7 +142,7 @@ RefusedBatches::Refusal stage_batch(Shard& owner, replica::Partition& partition,
                                     int16_t acks, bool may_write_internal, bool is_retry,
                                     std::shared_ptr<replica::AppendObserver> observer, uint32_t slot,
                                     std::optional<storage::Validation> validated = {}) {
-  if (auto fault = refuse_append(owner, partition, may_write_internal)) return fault;
+  if (auto fault = refuse_append(owner, partition, batch, may_write_internal)) return fault;
   if (!is_retry && may_have_overtaken(partition, batch)) {
     return storage::AppendError{ErrorCode::kNotEnoughReplicas,
                                 "This partition was restored or promoted, and has no earlier batch of the "
@@ -338,7 +341,7 @@ class LaterAppend final : public replica::AppendObserver, public std::enable_sha
   void verify_and_stage() {
     if (!order_.range || !order_.range->is_transactional) return stage();
     const replica::Partition* partition = owner_.find_partition(order_.topic, order_.index);
-    if (partition == nullptr || refuse_topic(*partition, order_.may_write_internal))
+    if (partition == nullptr || refuse_topic(owner_, *partition, order_.batch, order_.may_write_internal))
       return stage();  // it refuses
     const SequenceRange& range = *order_.range;
     txn::Append append{order_.transactional_id,

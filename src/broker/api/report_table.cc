@@ -5,7 +5,7 @@
 #include "archive/archive_questions.h"
 #include "archive/archive_report.h"
 #include "cluster/name_check.h"
-#include "links/link_report.h"
+#include "links/links.h"
 #include "shard/access_control.h"
 #include "shard/health_report.h"
 #include "tributary/reports/activity.h"
@@ -50,8 +50,15 @@ void tell_reach(Shard& shard, std::string_view broker, reports::TakeParts done) 
 }
 
 void tell_links(Shard& shard, std::string_view, reports::TakeParts done) {
-  ask_links(shard.services().links, [done = std::move(done), self = shard.node().node_id](
-                                        const LinksReport& links) { done(to_json(links, self)); });
+  LinkService& service = shard.services().links;
+  ask_links(service, [&service, done = std::move(done)](const LinksReport& links) {
+    service.agents->refresh_trims();
+    done(to_json(links, service.node.node_id));
+  });
+}
+
+void tell_failbacks(Shard& shard, std::string_view, reports::TakeParts done) {
+  ask_failbacks(shard.node(), std::move(done));
 }
 
 // To see the names of users and their rights takes the same right as to list the access rules.
@@ -76,6 +83,7 @@ const ServedReport kServedReports[] = {
     {.name = reports::kCuts, .ask = tell_cuts},
     {.name = reports::kReach, .ask = tell_reach},
     {.name = reports::kLinks, .ask = tell_links},
+    {.name = reports::kFailbacks, .ask = tell_failbacks},
     {.name = reports::kActivity, .right = right_for_activity, .ask = ask_activity},
     {.name = reports::kArchiveStatus, .ask = ask_archive_status},
     {.name = reports::kArchiveContents, .right = right_for_contents, .ask = ask_archive_contents},

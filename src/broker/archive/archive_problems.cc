@@ -16,6 +16,12 @@ bool allow_line(int64_t now_ns, int64_t& minute, int& lines) {
   return true;
 }
 
+// A recovery begins in a cluster that is healthy apart from its hold. A late source is the link's problem.
+HealthProblem::Severity severity_of(ArchiveTrouble kind) {
+  const bool is_expected = kind == ArchiveTrouble::kHold || kind == ArchiveTrouble::kHourlySource;
+  return is_expected ? HealthProblem::Severity::kWarning : HealthProblem::Severity::kAttention;
+}
+
 std::string health_kind(ArchiveTrouble kind) { return fmt::format("archive_{}", name_of(kind)); }
 
 }  // namespace
@@ -73,7 +79,7 @@ ArchiveProblems::Key ArchiveProblems::raise(Key key, const std::string& text) {
                                key.first == ArchiveTrouble::kHold
                                    ? "the cluster is awaiting recovery"
                                    : fmt::format("the archive has a problem of type {}", name_of(key.first))),
-                   HealthProblem::Severity::kWarning});
+                   severity_of(key.first)});
   return key;
 }
 

@@ -102,8 +102,9 @@ link::HoldState HoldWatch::state() const {
                         stored_->lost_topic, kWayOut)};
   if (stored_ && stored_->highest_incarnation > metadata_.incarnation)
     return {kReplaced,
-            "another cluster with this id has replaced this one, as the archive shows. Links, uploads and "
-            "hourly files have stopped. Keep clients away from these brokers, save any records that exist "
+            "another cluster with this id has replaced this one, as the archive shows. Writes, links, "
+            "uploads and "
+            "hourly files have stopped. Move the clients, save any records that exist "
             "only here, and stop the brokers. To make this the active cluster again, run 'tributary archive "
             "resume'"};
   if (metadata_.is_ordered)
@@ -119,7 +120,10 @@ link::HoldState HoldWatch::state() const {
 
 void HoldWatch::announce() {
   const link::HoldState hold = state();
-  is_replaced_ = metadata_.has_ended && hold.kind == link::HoldKind::kReplaced;
+  const bool is_replaced = metadata_.has_ended && hold.kind == link::HoldKind::kReplaced;
+  if (is_replaced_.exchange(is_replaced) != is_replaced)
+    net::post(node_.control,
+              [&service = service_, is_replaced] { service.links.agents->set_replaced(is_replaced); });
   may_write_ =
       hold.kind == link::HoldKind::kNone && stored_ && stored_->highest_incarnation == metadata_.incarnation;
   if (!service_.links.hold.set(hold)) return;

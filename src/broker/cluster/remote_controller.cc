@@ -12,6 +12,7 @@
 #include "tributary/wire/api_versions_table.h"
 #include "tributary/wire/messages/allocate_producer_ids.h"
 #include "tributary/wire/messages/create_topics.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 
@@ -74,14 +75,20 @@ void audit_forwarded(const Request& request, ByteView frame, ByteView response) 
       changes_made(request.api().key, request.version(), frame.last(in.remaining()), response));
 }
 
-// Removes the settings that have other values in `now` than in `before`.
+// Removes the settings that have other values in `now` than in `before`. Those with a condition go together.
 void drop_overtaken(wire::IncrementalAlterConfigsRequest& request, const control::Image& before,
                     const control::Image& now) {
   for (auto& resource : request.resources) {
-    std::erase_if(resource.configs, [&](const auto& config) {
+    const auto is_overtaken = [&](const auto& config) {
       return stored_value(before, resource.resource_type, resource.resource_name, config.name) !=
              stored_value(now, resource.resource_type, resource.resource_name, config.name);
-    });
+    };
+    const auto has_condition = [](const auto& config) {
+      return wire::find_own_tag(config.unknown_tags, wire::kOnlyIfTag).has_value();
+    };
+    const auto fails = [&](const auto& config) { return has_condition(config) && is_overtaken(config); };
+    if (std::ranges::any_of(resource.configs, fails)) std::erase_if(resource.configs, has_condition);
+    std::erase_if(resource.configs, is_overtaken);
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include "partitions/partition_manager.h"
 #include "shard/endpoint.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 
@@ -26,6 +27,10 @@ AdminOffsetCommitter::~AdminOffsetCommitter() {
 }
 
 void AdminOffsetCommitter::refused(std::string_view group, ErrorCode error) {
+  // Unless the link names it, a group that cannot be copied is this cluster's own.
+  if (!known_.names_groups() &&
+      (error == ErrorCode::kUnsupportedVersion || error == ErrorCode::kGroupIdNotFound))
+    return;
   const std::string_view advice =
       error == ErrorCode::kUnsupportedVersion ? "; run 'tributary feature upgrade', or exclude the group"
       : error == ErrorCode::kGroupIdNotFound  ? "; a group of another type has this name here"
@@ -112,13 +117,13 @@ void AdminOffsetCommitter::keep_due(const link::Committed& here) {
     refused(group, error);
     groups_.erase(std::string(group));
   }
-  std::map<std::tuple<std::string_view, std::string_view, int32_t>, Offset> committed;
-  for (const auto& one : here.offsets) committed[{one.group, one.topic, one.partition}] = one.offset;
+  std::map<std::tuple<std::string_view, std::string_view, int32_t>, const link::Committed::One*> committed;
+  for (const auto& one : here.offsets) committed[{one.group, one.topic, one.partition}] = &one;
   for (auto& [group, offsets] : groups_) {
     std::erase_if(offsets, [&](const auto& offset) {
       const auto& [place, wanted] = offset;
       const auto at = committed.find({group, place.first, place.second});
-      if (known_.is_due(wanted, at == committed.end() ? -1 : at->second)) return false;
+      if (known_.is_due(wanted, at == committed.end() ? nullptr : at->second)) return false;
       known_.remember(wanted);
       return true;
     });
@@ -136,6 +141,7 @@ void AdminOffsetCommitter::commit_group() {
   const auto& [group, offsets] = *groups_.begin();
   commit_request_ = {};
   commit_request_.group_id = group;
+  commit_request_.unknown_tags.add(wire::kCopiedOffsetTag, {});
   for (const auto& [place, offset] : offsets) {
     auto& topics = commit_request_.topics;
     if (topics.empty() || topics.back().name != place.first) topics.emplace_back().name = place.first;

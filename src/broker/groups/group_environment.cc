@@ -82,6 +82,15 @@ group::GroupSettings GroupEnvironment::settings(group::GroupType type, std::stri
 
 group::Revisions GroupEnvironment::revisions() const { return shard_.groups().cluster().revisions(); }
 
+std::optional<group::PartitionCut> GroupEnvironment::cut_of(std::string_view topic, int32_t partition) const {
+  return shard_.groups().cuts().cut_of(*shard_.image(), topic, partition);
+}
+
+TimestampMs GroupEnvironment::failed_back_ms(std::string_view topic) const {
+  const link::Cut* cut = shard_.groups().cuts().failbacks().cut_of(topic, topic_id(topic));
+  return cut == nullptr ? 0 : cut->time_ms;
+}
+
 void GroupEnvironment::ask_share_coordinator(share::Command command, share::Done done) {
   shard_.share_states().send(std::move(command), std::move(done));
 }

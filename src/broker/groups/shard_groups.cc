@@ -52,7 +52,14 @@ ShardGroups::ShardGroups(Shard& shard, GroupService& service)
 
 void ShardGroups::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (before && now) cluster_.follow(*before, *now);
-  if (now) end_offsets_.follow(*now);
+  if (!now) return;
+  end_offsets_.follow(*now);
+  const auto defaults_of = [](const control::Image& image) {
+    return image.find_config(control::ResourceType::kBroker, "");
+  };
+  if ((!before || defaults_of(*before) != defaults_of(*now)) &&
+      cuts_.follow(*now, shard_.now_ns() / 1'000'000))
+    for_each([](GroupHost& host) { host.lower_offsets(); });
 }
 
 void ShardGroups::stop() {

@@ -2,6 +2,7 @@
 #pragma once
 #include "coordinators/shard_coordinators.h"
 #include "groups/cluster_watch.h"
+#include "groups/cut_watch.h"
 #include "groups/end_offsets.h"
 #include "groups/group_host.h"
 #include "groups/group_service.h"
@@ -20,6 +21,7 @@ class ShardGroups final : public ShardHosts<GroupHost> {
   const group::CoordinatorConfig& config() const { return config_; }
   group::CoordinatorProbe& coordinators() { return coordinators_; }
   ClusterWatch& cluster() { return cluster_; }
+  const CutWatch& cuts() const { return cuts_; }
   EndOffsets& end_offsets() { return end_offsets_; }
   // Only its feature turns off the share protocol.
   bool serves(group::GroupType type) const {
@@ -34,6 +36,7 @@ class ShardGroups final : public ShardHosts<GroupHost> {
   group::CoordinatorProbe coordinators_;
   const std::vector<std::string> protocols_;
   ClusterWatch cluster_;
+  CutWatch cuts_;
   EndOffsets end_offsets_{shard_};
   net::RateLimit reports_;
 };

@@ -39,6 +39,8 @@ std::string in_order(std::vector<std::string> items) {
 }
 
 std::string shared_value(const config::Values& values, std::string_view name) {
+  // Brokers of 0.3.0 have the default 0, and it does no harm if both are in use.
+  if (name == "schema.registry.id.range") return std::to_string(std::max(values.get_int(name), 0));
   const bool is_list = config::find_setting(name)->type == config::ValueType::kList;
   return is_list ? in_order(values.get_list(name)) : values.get_string(name);
 }

@@ -3,12 +3,11 @@
 #include <fmt/format.h>
 
 #include "tributary/link/recovery_order.h"
-#include "tributary/link/write_block.h"
 
 namespace tributary::broker {
 
 void report_closed_topics(const control::Image& image, const link::MirrorTopics& mirrors,
-                          HealthProblems& problems) {
+                          const link::Failbacks& failbacks, HealthProblems& problems) {
   using Severity = HealthProblem::Severity;
   link::RecoveryState state = link::read_recovery_state(image);
   mirrors.for_each([&](const std::string& name, const link::MirrorTopic& record) {
@@ -30,15 +29,19 @@ void report_closed_topics(const control::Image& image, const link::MirrorTopics&
          "writes are rejected, because a restore or recovery has not finished; if its command is no longer "
          "running, run it again",
          Severity::kUnhealthy);
-  std::set<std::string> blocked;
-  for (const auto& [topic, value] :
-       link::read_write_blocks(image.find_config(control::ResourceType::kBroker, "")))
-    blocked.insert(topic);
-  report("failback_unfinished", blocked,
-         fmt::format("writes are rejected, because a failback has not finished; if its command is no longer "
-                     "running, run it again, or cancel it with 'tributary config unset --broker-defaults {}'",
-                     link::write_block_key(blocked.size() == 1 ? *blocked.begin() : "TOPIC")),
-         Severity::kUnhealthy);
+  std::set<std::string> blocked, replaced;
+  for (const auto& [topic, order] : failbacks.orders)
+    if (order->blocks_writes()) (order->is_running() ? blocked : replaced).insert(topic);
+  report(
+      "failback_unfinished", blocked,
+      fmt::format("writes are rejected, because a failback is in progress; 'tributary link describe' shows "
+                  "what it waits for, and 'tributary config unset --broker-defaults {}' cancels it",
+                  link::failback_key(blocked.size() == 1 ? *blocked.begin() : "TOPIC")),
+      Severity::kAttention);
+  report("topic_replaced", replaced,
+         "writes are rejected, because another cluster has taken over; run 'tributary platform failback' or "
+         "'tributary link failback'",
+         Severity::kAttention);
   report(
       "records_aside", state.kept,
       fmt::format("records from before its recovery are in the topic {}TOPIC; save what you need, and delete "

@@ -2,11 +2,11 @@
 // failback.
 #pragma once
 #include "shard/health_problems.h"
-#include "tributary/link/mirror_topic.h"
+#include "tributary/link/failback.h"
 
 namespace tributary::broker {
 
 void report_closed_topics(const control::Image& image, const link::MirrorTopics& mirrors,
-                          HealthProblems& problems);
+                          const link::Failbacks& failbacks, HealthProblems& problems);
 
 }  // namespace tributary::broker

@@ -18,7 +18,7 @@ void GapRecorder::write() {
     gaps.add(gap);
     plan.notes.emplace(key, to_json(gaps));
   }
-  if (writer_.carry_out(std::move(plan))) waiting_.clear();
+  if (writer_.carry_out(std::move(plan), *image_)) waiting_.clear();
 }
 
 }  // namespace tributary::broker

@@ -11,7 +11,7 @@ using wire::ErrorCode;
 namespace {
 
 constexpr int64_t kGroupRequestTimeoutMs = 30'000;
-constexpr int64_t kWhilePromotingMs = 200;
+constexpr int64_t kWhilePromotingMs = 50, kAfterFaultMs = 200;
 constexpr std::chrono::seconds kLongestRefresh = std::chrono::hours(24);
 constexpr size_t kGroupsAtOnce = 100;  // groups
 constexpr int16_t kFetchesAll = 2;     // topics of a group
@@ -28,11 +28,12 @@ GroupOffsetReplicator::GroupOffsetReplicator(LinkService& service, const net::Pe
                                              std::shared_ptr<const link::LinkDefinition> link)
     : service_(service),
       link_(std::move(link)),
-      patterns_(*NamePatterns::compile(link_->groups, link_->exclude_groups)),
+      patterns_(*NamePatterns::compile(link::copied_groups(*link_), link_->exclude_groups)),
+      offsets_(!link_->groups.empty()),
       commits_(service.groups, link_->name, offsets_, [this](std::string fault) { note(std::move(fault)); }),
       peers_(source),
       timer_(service.node.control) {
-  if (!link_->groups.empty()) rest();
+  if (!link::copied_groups(*link_).empty()) rest();
 }
 
 GroupOffsetReplicator::~GroupOffsetReplicator() {
@@ -61,10 +62,12 @@ void GroupOffsetReplicator::close_unused() {
 
 void GroupOffsetReplicator::follow(link::CatalogPtr source, const link::Plan& plan) {
   source_ = std::move(source);
-  offsets_.follow(plan.feeds, plan.fault.empty() && plan.refused.empty(), source_->cluster_id);
+  const bool copies = !link_->groups.empty() || plan.copies_groups_by_default;
+  const std::span feeds(plan.feeds.data(), copies ? plan.feeds.size() : 0);
+  offsets_.follow(feeds, plan.fault.empty() && plan.refused.empty(), source_->cluster_id);
   const auto before = std::exchange(promoting_, {});
-  for (const link::Feed& feed : plan.feeds) {
-    if (!feed.promoting || link_->groups.empty()) continue;
+  for (const link::Feed& feed : feeds) {
+    if (!feed.promoting) continue;
     const auto known = before.find({feed.topic, feed.partition});
     promoting_[{feed.topic, feed.partition}] = known != before.end() && known->second;
   }
@@ -81,7 +84,10 @@ GroupSyncReport GroupOffsetReplicator::report() const {
 
 void GroupOffsetReplicator::rest() {
   const bool hurries = std::ranges::any_of(promoting_, [](const auto& one) { return !one.second; });
-  timer_.after(std::chrono::milliseconds(hurries ? kWhilePromotingMs : link_->group_sync_ms), [this] {
+  const int64_t pause_ms = !hurries              ? link_->group_sync_ms
+                           : fault_said_.empty() ? kWhilePromotingMs
+                                                 : kAfterFaultMs;
+  timer_.after(std::chrono::milliseconds(pause_ms), [this] {
     if (brokers_.empty()) begin();
   });
 }

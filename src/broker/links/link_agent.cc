@@ -1,9 +1,11 @@
 #include "links/link_agent.h"
 
+#include "links/links.h"
 #include "links/pattern_list.h"
 #include "shard/shard.h"
 #include "tributary/base/name_patterns.h"
 #include "tributary/control/current_settings.h"
+#include "tributary/link/failback_plan.h"
 #include "tributary/wire/schema_topics.h"
 
 namespace tributary::broker {
@@ -11,7 +13,7 @@ namespace tributary::broker {
 namespace {
 // Waits a moment before it plans, so that changes that come together need only one plan.
 constexpr std::chrono::milliseconds kPlanAfter{50};
-constexpr std::chrono::seconds kCheckSchemaAccessEvery{10};
+constexpr std::chrono::seconds kCheckSchemaAccessEvery{10}, kLongestFirstAttempt{3};
 
 std::shared_ptr<LinkThrottle> throttle_of(const link::LinkDefinition& link) {
   if (link.max_bytes_per_second == 0) return nullptr;
@@ -54,8 +56,12 @@ LinkAgent::LinkAgent(LinkService& service, link::LinkDefinition definition, clie
       group_configs_(service, {service.node.control, *security_}, link_),
       plan_timer_(service.node.control),
       schemas_timer_(service.node.control),
+      first_attempt_(service.node.control),
       work_(service.node.shards.size()) {
   if (has_schemas_flow(*link_)) watch_schema_access();
+  first_attempt_.after(kLongestFirstAttempt, [this] {
+    if (!replaced_) note_replaced({});
+  });
 }
 
 LinkAgent::~LinkAgent() {
@@ -63,8 +69,11 @@ LinkAgent::~LinkAgent() {
     shard->post([&shard = *shard, name = link_->name] { shard.links().set(name, nullptr); });
 }
 
-void LinkAgent::follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors) {
+void LinkAgent::follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors,
+                       link::FailbacksPtr failbacks) {
   image_ = std::move(image);
+  // An order depends on the source, and often follows a change there.
+  if (std::exchange(failbacks_, failbacks) != failbacks) source_.look_now();
   // A shard does not begin a copy while the topic is in another state, even if no plan has seen that state.
   if (mirrors_ != mirrors) std::ranges::fill(work_, nullptr);
   mirrors_ = std::move(mirrors);
@@ -83,11 +92,15 @@ LinkReport LinkAgent::report() const {
   report.coordinator = speaks_;
   report.has_source = speaks_ && has_source();
   report.refused = refused_;
+  for (const std::string& topic : stuck_)
+    if (speaks_) report.stuck.emplace(topic, refused_.at(topic));
   report.warnings = warnings_;
   for (const auto* notes : {&deleted_sources_, &remarks_}) report.notes.insert(notes->begin(), notes->end());
   for (const auto& [group, note] : group_configs_.notes()) report.notes.emplace("group " + group, note);
   report.returns = returns_;
   report.trims = trims_;
+  report.counterparts = counterparts_;
+  if (image_) report.no_failbacks = link::why_no_failbacks(*image_);
   if (!plan_due_)
     report.trims_age =
         std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - source_.read_at());
@@ -122,8 +135,10 @@ void LinkAgent::plan() {
   node_.control.assert_owner();
   speaks_ = link::coordinator_of(link_->name, *image_) == node_.node_id;
   source_.want_configs(speaks_);
-  if (!source_.catalog()) return;
+  if (!source_.catalog()) return source_.fault().empty() ? void() : note_replaced({});
   link::Plan plan = make_plan();
+  note_replaced(plan.replaced);
+  source_.set_hurry(speaks_ ? plan.hurry : std::nullopt);
   source_.want_details(speaks_ ? SourceWatch::Details{plan.without_ends, plan.without_starts, plan.absent}
                                : SourceWatch::Details{});
   source_.set_refused(plan.is_held && service_.hold.reason().empty());
@@ -134,7 +149,13 @@ void LinkAgent::plan() {
   const bool copies = speaks_ && plan.fault.empty();
   group_configs_.follow(copies ? source_.catalog() : nullptr, image_);
   share_out(plan);
-  if (speaks_) coordinator_.carry_out(std::move(plan));
+  if (speaks_) coordinator_.carry_out(std::move(plan), *image_);
+}
+
+void LinkAgent::note_replaced(std::set<std::string> topics) {
+  if (replaced_ == topics) return;
+  replaced_ = std::move(topics);
+  service_.agents->tell_doubts();
 }
 
 // The source may have failed just before the waiver. So only a request that began after it shows that the
@@ -166,6 +187,7 @@ link::Plan LinkAgent::make_plan() const {
     return service_.has_archive && patterns && patterns->match(topic);
   };
   here.now_ms = node_.clock.wall_ms();
+  here.failbacks = failbacks_.get();
   return link::make_plan(*link_, source, source_.topics(), here);
 }
 
@@ -191,8 +213,10 @@ void LinkAgent::say_news(const link::Plan& plan) {
   remarks_ = plan.remarks;
   deleted_sources_ = plan.deleted_sources;
   warnings_ = plan.warnings;
+  stuck_ = plan.stuck;
   returns_ = plan.returns;
   trims_ = plan.trims;
+  counterparts_ = plan.counterparts;
 }
 
 void LinkAgent::share_out(link::Plan& plan) {

@@ -27,7 +27,8 @@ class LinkAgent {
   LinkAgent& operator=(const LinkAgent&) = delete;
 
   // This cluster's metadata has a new revision.
-  void follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors);
+  void follow(control::ImagePtr image, std::shared_ptr<const link::MirrorTopics> mirrors,
+              link::FailbacksPtr failbacks);
   void plan_soon();
   void watch_schema_access();
   const link::GroupOffsets& group_offsets() const { return groups_.offsets(); }
@@ -38,6 +39,8 @@ class LinkAgent {
   void refresh_trims() {
     if (!trims_.empty()) source_.look_soon();
   }
+  // The topics here whose place the source has taken. Null during the first attempt to ask it.
+  const std::optional<std::set<std::string>>& replaced() const { return replaced_; }
 
  private:
   void plan();
@@ -45,6 +48,7 @@ class LinkAgent {
   void say_news(const link::Plan& plan);
   bool has_source() const { return has_all_sources_ && source_.fault().empty(); }
   void end_waiver(link::Plan& plan);
+  void note_replaced(std::set<std::string> topics);
   void share_out(link::Plan& plan);
 
   LinkService& service_;
@@ -56,19 +60,23 @@ class LinkAgent {
   const std::shared_ptr<SourceSchemas> source_schemas_;
   control::ImagePtr image_;
   std::shared_ptr<const link::MirrorTopics> mirrors_;
+  link::FailbacksPtr failbacks_;
   SourceWatch source_;
   LinkCoordinator coordinator_;
   GapRecorder gaps_;
   GroupOffsetReplicator groups_;
   GroupConfigReplicator group_configs_;
-  net::Timer plan_timer_, schemas_timer_;
+  net::Timer plan_timer_, schemas_timer_, first_attempt_;
   bool plan_due_ = false;
   std::map<std::string, std::string> refused_;  // of the last plan, like the next four
   std::map<std::string, std::string> remarks_;
   std::map<std::string, std::string> deleted_sources_;
   std::vector<std::string> warnings_;
+  std::set<std::string> stuck_;
   std::map<std::string, Result<link::MirrorTopic>> returns_;
-  std::map<std::string, std::vector<Offset>> trims_;
+  std::map<std::string, link::Plan::Trims> trims_;
+  std::map<std::string, bool> counterparts_;
+  std::optional<std::set<std::string>> replaced_;
   std::string fault_;              // why it copies nothing at all
   bool is_held_ = false;           // that is because of a hold
   bool speaks_ = false;            // this broker coordinates the link

@@ -4,6 +4,9 @@
 
 #include <deque>
 
+#include "tributary/wire/own_tags.h"
+#include "tributary/wire/setting_checksum.h"
+
 namespace tributary::broker {
 
 using wire::ErrorCode;
@@ -13,7 +16,7 @@ namespace {
 // Kafka's controller accepts at most 10,000 records at once.
 constexpr size_t kChangesAtOnce = 2000;
 constexpr int32_t kChangeTimeoutMs = 30'000;
-constexpr auto kRest = std::chrono::seconds(5);
+constexpr std::chrono::milliseconds kRest{5'000}, kRestIfOvertaken{20};
 constexpr int8_t kSet = 0, kDelete = 1;
 
 template <typename Result>
@@ -35,7 +38,7 @@ LinkCoordinator::LinkCoordinator(LinkService& service, std::string link, std::fu
       plan_again_(std::move(plan_again)),
       rest_(service.node.control) {}
 
-bool LinkCoordinator::carry_out(link::Plan plan) {
+bool LinkCoordinator::carry_out(link::Plan plan, const control::Image& image) {
   unmade_ = plan.unaccounted;
   for (const auto& [topic, mirror] : plan.records) unmade_.insert(topic);
   for (const auto& topic : plan.topics) unmade_.insert(topic.name);
@@ -47,7 +50,7 @@ bool LinkCoordinator::carry_out(link::Plan plan) {
   if (more_) return false;
   const auto order = std::make_shared<Order>(Order{std::move(plan), {}});
   outstanding_.add();  // until all requests have been sent
-  alter_configs(order);
+  alter_configs(order, image);
   make_topics(order);
   make_partitions(order);
   delete_topics(order);
@@ -55,7 +58,7 @@ bool LinkCoordinator::carry_out(link::Plan plan) {
   return true;
 }
 
-void LinkCoordinator::alter_configs(const OrderPtr& order) {
+void LinkCoordinator::alter_configs(const OrderPtr& order, const control::Image& image) {
   wire::IncrementalAlterConfigsRequest request;
   size_t changes = 0;
   const auto alter = [&](control::ResourceType type, std::string_view resource, std::string_view name,
@@ -65,12 +68,25 @@ void LinkCoordinator::alter_configs(const OrderPtr& order) {
       request.resources.push_back({static_cast<int8_t>(type), resource, {}, {}});
     request.resources.back().configs.push_back({name, value ? kSet : kDelete, value, {}});
   };
+  const control::ConfigMap* defaults = image.find_config(control::ResourceType::kBroker, "");
+  const auto replace = [&](const std::string& name, std::optional<std::string_view> value) {
+    alter(control::ResourceType::kBroker, "", name, value);
+    if (changes > kChangesAtOnce) return;
+    const std::string* present =
+        defaults != nullptr && defaults->contains(name) ? &defaults->at(name) : nullptr;
+    request.resources.back().configs.back().unknown_tags.add(
+        wire::kOnlyIfTag, as_bytes(order->texts.emplace_back(wire::checksum_of_setting(present))));
+  };
+  for (const link::SettingsStep& step : order->plan.steps) {
+    if (changes + step.size() > kChangesAtOnce) continue;
+    for (const auto& [name, value] : step) replace(name, value);
+  }
   for (const auto& [topic, mirror] : order->plan.records) {
     if (mirror.state == link::MirrorTopicState::kPromoted)
       spdlog::info("{} is promoted: clients can write to it, and link {} no longer copies it", topic,
                    mirror.link);
     const std::string& name = order->texts.emplace_back(std::string(link::kMirrorConfigPrefix) + topic);
-    alter(control::ResourceType::kBroker, "", name, order->texts.emplace_back(to_json(mirror)));
+    replace(name, order->texts.emplace_back(to_json(mirror)));
   }
   for (const auto& [name, value] : order->plan.starts) alter(control::ResourceType::kBroker, "", name, value);
   for (const std::string& name : order->plan.spent) alter(control::ResourceType::kBroker, "", name, {});
@@ -144,7 +160,9 @@ std::function<void(const Response*)> LinkCoordinator::take(const OrderPtr& order
 
 void LinkCoordinator::note(
     const wire::IncrementalAlterConfigsResponse::AlterConfigsResourceResponse& result) {
-  if (result.resource_name.empty()) {
+  if (result.error_code == ErrorCode::kInvalidUpdateVersion) {
+    is_overtaken_ = true;
+  } else if (result.resource_name.empty()) {
     faults_.cluster =
         fmt::format("the copy cannot be recorded in the cluster's configuration: {}", why(result));
   } else {
@@ -197,13 +215,14 @@ void LinkCoordinator::one_done() {
   if (!outstanding_.finish_one()) return;
   say_new_faults();
   said_ = std::exchange(faults_, {});
-  if (!said_.topics.empty() || !said_.settings.empty() || !said_.cluster.empty()) return rest();
+  if (!said_.topics.empty() || !said_.settings.empty() || !said_.cluster.empty()) return rest(kRest);
+  if (std::exchange(is_overtaken_, false)) return rest(kRestIfOvertaken);
   if (std::exchange(more_, false)) plan_again_();
 }
 
-void LinkCoordinator::rest() {
+void LinkCoordinator::rest(std::chrono::milliseconds time) {
   outstanding_.add();
-  rest_.after(kRest, [this] {
+  rest_.after(time, [this] {
     outstanding_ = Countdown();
     plan_again_();
   });

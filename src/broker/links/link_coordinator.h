@@ -23,8 +23,9 @@ class LinkCoordinator {
   // refused something.
   LinkCoordinator(LinkService& service, std::string link, std::function<void()> plan_again);
 
-  // Returns false if the controller is still busy with the plan before.
-  bool carry_out(link::Plan plan);
+  // `image` is what the plan was made from. Returns false if the controller is still busy with the plan
+  // before.
+  bool carry_out(link::Plan plan, const control::Image& image);
   // Returns the topics here that the controller does not create or extend as the link needs, and why.
   std::map<std::string, std::string> refused() const;
   // Returns the topics whose settings the controller does not accept from the source, and why.
@@ -39,7 +40,7 @@ class LinkCoordinator {
   struct Order;
   using OrderPtr = std::shared_ptr<Order>;
 
-  void alter_configs(const OrderPtr& order);
+  void alter_configs(const OrderPtr& order, const control::Image& image);
   void make_topics(const OrderPtr& order);
   void make_partitions(const OrderPtr& order);
   void delete_topics(const OrderPtr& order);
@@ -51,7 +52,7 @@ class LinkCoordinator {
   void note(const wire::DeleteTopicsResponse::DeletableTopicResult& result);
   void say_new_faults() const;
   void one_done();
-  void rest();
+  void rest(std::chrono::milliseconds time);
 
   RemoteController& controller_;
   const std::string link_;
@@ -59,6 +60,7 @@ class LinkCoordinator {
   net::Timer rest_;
   Countdown outstanding_;  // requests; the back-off after a fault counts as one
   bool more_ = false;
+  bool is_overtaken_ = false;     // the plan was made from settings that have changed since
   Faults faults_;                 // of the current order
   Faults said_;                   // of the previous order
   std::set<std::string> unmade_;  // topics that still have to be created

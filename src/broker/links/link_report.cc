@@ -8,7 +8,6 @@
 #include "shard/ask_shard.h"
 #include "shard/shard.h"
 #include "tributary/link/promotion.h"
-#include "tributary/link/write_block.h"
 
 namespace tributary::broker {
 
@@ -16,7 +15,6 @@ void ask_links(LinkService& service, std::function<void(const LinksReport&)> don
   const auto report_of = [](Shard& shard) {
     LinksReport own;
     shard.links().report(own.copies);
-    own.blocked = shard.links().blocked_partitions();
     own.counts = shard.links().counts();
     return own;
   };
@@ -25,7 +23,6 @@ void ask_links(LinkService& service, std::function<void(const LinksReport&)> don
     report.links = service.agents->report();
     for (LinksReport& own : by_shard) {
       std::ranges::move(own.copies, std::back_inserter(report.copies));
-      std::ranges::move(own.blocked, std::back_inserter(report.blocked));
       for (const auto& [flow, some] : own.counts) report.counts[flow].add(some);
     }
     report.conclude();
@@ -137,17 +134,19 @@ reports::LinkPartition to_told(const CopyReport& copy) {
 reports::LinkReturn to_told(const LinkReport& link, const std::string& topic,
                             Result<link::MirrorTopic> offered) {
   constexpr size_t kMostTrims = 750;  // they must fit into one part together with the record
-  // kBusy: the source's topic is still a mirror, so nothing has failed over.
-  if (!offered)
-    return {
-        .topic = topic, .reason = offered.error().message, .is_blocked = offered.error().code != Errc::kBusy};
-  std::string reason = std::exchange(offered->reason, {});
-  reports::LinkReturn told{topic, std::move(reason), {link::to_json(*offered)}};
+  reports::LinkReturn told{topic, offered ? std::exchange(offered->reason, {}) : offered.error().message};
+  told.is_writable = link.counterparts.contains(topic);
+  told.is_mirrored = told.is_writable && link.counterparts.at(topic);
+  // kBusy: this is not the cluster or the time for a failback.
+  told.is_blocked = !offered && offered.error().code != Errc::kBusy;
+  if (!offered) return told;
+  told.record = {link::to_json(*offered)};
   if (const auto trims = link.trims.find(topic); trims != link.trims.end()) {
-    told.trimmed = trims->second;
+    told.obstacle = trims->second.obstacle;
     if (link.trims_age) told.trimmed_age_ms = link.trims_age->count();
-    while (!told.trimmed->empty() && told.trimmed->back() <= 0) told.trimmed->pop_back();
-    if (told.trimmed->size() > kMostTrims) told.trimmed.reset();
+    if (trims->second.trimmed.size() + trims->second.lacking.size() > kMostTrims) return told;
+    told.trimmed = trims->second.trimmed;
+    told.lacking = trims->second.lacking;
   }
   return told;
 }
@@ -162,6 +161,7 @@ class LinkParts {
               {link.definition}, link.coordinator, link.groups.committed, link.groups.errors} {
     link_.waived_ms = link.waiver.time_ms;
     link_.has_source = link.has_source;
+    if (!link.returns.empty()) link_.no_failbacks = link.no_failbacks;
     link_.is_waived = link.waiver.covers_source;
     if (to_text(link_).size() > kMostOfText) link_.definition = {};
     size_ = to_text(link_).size();
@@ -202,9 +202,7 @@ std::vector<std::string> to_json(const LinksReport& report, NodeId broker) {
     for (const CopyReport& copy : report.copies) {
       if (copy.link == link.name) parts.add(&reports::Link::flows, to_told(copy));
     }
-    for (const reports::BlockedPartition& one : report.blocked) {
-      if (link::link_of_write_block(one.block) == link.name) parts.add(&reports::Link::blocked, one);
-    }
+    for (const reports::LinkFailback& one : link.failbacks) parts.add(&reports::Link::failbacks, one);
     parts.close();
   }
   return all;

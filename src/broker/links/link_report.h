@@ -11,7 +11,7 @@
 #include "links/link_service.h"
 #include "tributary/base/metrics.h"
 #include "tributary/link/account.h"
-#include "tributary/link/mirror_topic.h"
+#include "tributary/link/plan.h"
 #include "tributary/reports/links.h"
 
 namespace tributary::broker {
@@ -38,6 +38,7 @@ struct CopyReport {
   uint64_t scanned = 0, kept = 0, bytes = 0, lost_offsets = 0;  // since it is led here
   uint64_t unparsable = 0;                                      // the same
   std::string unparsable_example;
+  Uuid topic_id;
 
   // -1: unknown. The last end that the source has told proves a lag, but only a source that still answers
   // proves that there is none.
@@ -82,19 +83,22 @@ struct LinkReport {
   std::vector<std::string> warnings;                         // as in link::Plan
   std::multimap<std::string, std::string> notes;             // on topics here; they do not degrade it
   std::map<std::string, std::string> refused;                // topics here that are not copied, and why
+  std::map<std::string, std::string> stuck;                  // those of them that wait for an operator
   std::map<std::string, Result<link::MirrorTopic>> returns;  // as in link::Plan
-  std::map<std::string, std::vector<Offset>> trims;          // as in link::Plan
+  std::map<std::string, link::Plan::Trims> trims;            // as in link::Plan
+  std::map<std::string, bool> counterparts;                  // as in link::Plan
   std::optional<std::chrono::milliseconds> trims_age;
   GroupSyncReport groups;
   link::Waiver waiver;
-  bool has_source = false;  // as in reports::Link
+  bool has_source = false;  // as in reports::Link, like the next two
+  std::vector<reports::LinkFailback> failbacks;
+  std::optional<std::string> no_failbacks;
 };
 
 struct LinksReport {
   std::vector<LinkReport> links;
   std::vector<CopyReport> copies;
   CountsByFlow counts;
-  std::vector<reports::BlockedPartition> blocked;
 
   // To be called when everything has been collected. Says why mirrors are stopped, and whether each link
   // copies everything that it should.

@@ -5,6 +5,7 @@
 #include "links/closed_topics.h"
 #include "security/link_credentials.h"
 #include "security/node_security.h"
+#include "tributary/base/text.h"
 
 namespace tributary::broker {
 
@@ -16,6 +17,18 @@ void log_mirror_steps(const link::MirrorTopics& before, const link::MirrorTopics
     spdlog::info("link {}: mirror {}: {} -> {}", mirror.link, topic, name_of(was->state),
                  name_of(mirror.state));
   });
+}
+
+void log_failback_steps(const auto& before, const auto& now) {
+  for (const auto& [topic, failback] : now) {
+    const auto was = before.find(topic);
+    if (was == before.end()
+            ? failback->step == link::FailbackStep::kDone || failback->step == link::FailbackStep::kNone
+            : was->second->step == failback->step)
+      continue;
+    spdlog::info("link {}: failback of {}: {}{}{}", failback->link, topic, name_of(failback->step),
+                 failback->saved_topic.empty() ? "" : ", with the side topic ", failback->saved_topic);
+  }
 }
 
 // A link from this cluster itself uses the node's login. So the definition must not choose the address.
@@ -39,6 +52,9 @@ void Links::reconfigure(const control::ImagePtr& image) {
   if (!image_ || defaults != defaults_of(image_) || values_ != node_.values) {
     const auto before = std::exchange(mirrors_, link::MirrorTopics::read(defaults, *mirrors_));
     log_mirror_steps(*before, *mirrors_);
+    const link::FailbacksPtr earlier = std::exchange(failbacks_, link::Failbacks::read(defaults, failbacks_));
+    log_failback_steps(earlier->orders, failbacks_->orders);
+    log_failback_steps(earlier->cuts, failbacks_->cuts);
     if (std::exchange(values_, node_.values) != node_.values && defaults != nullptr) say_unused(defaults);
     const auto wanted = definitions(defaults);
     std::erase_if(links_, [&](const auto& link) { return !wanted.contains(link.first); });
@@ -54,11 +70,37 @@ void Links::reconfigure(const control::ImagePtr& image) {
     tell_shards(wanted);
   }
   image_ = image;
-  report_closed_topics(*image_, *mirrors_, node_.problems);
+  report_closed_topics(*image_, *mirrors_, *failbacks_, node_.problems);
   promotions_.follow(image_, mirrors_);
+  failback_coordinator_.follow(image_, mirrors_, failbacks_);
+  saving_.follow(*image_, failbacks_);
+  health_.set_active(!links_.empty());
   for (auto& [name, held] : links_) {
-    if (held.agent) held.agent->follow(image_, mirrors_);
+    if (held.agent) held.agent->follow(image_, mirrors_, failbacks_);
   }
+  tell_doubts();
+}
+
+void Links::set_replaced(bool is_replaced) {
+  if (std::exchange(is_replaced_, is_replaced) != is_replaced) tell_doubts();
+}
+
+// A broker that has just started does not know yet whether its topics have failed over meanwhile.
+void Links::tell_doubts() {
+  WriteDoubts now{.is_replaced = is_replaced_};
+  const control::ConfigMap* defaults =
+      image_ ? image_->find_config(control::ResourceType::kBroker, "") : nullptr;
+  for (const auto& [name, held] : links_) {
+    if (!held.agent) continue;
+    if (const auto& replaced = held.agent->replaced()) {
+      now.topics.insert(replaced->begin(), replaced->end());
+    } else if (!held.is_redefined && defaults != nullptr && defaults->contains(link::standby_key(name))) {
+      for (const std::string& topic : split(defaults->at(link::standby_key(name)), ','))
+        now.topics.insert(topic);
+    }
+  }
+  if (std::exchange(doubts_, now) == now) return;
+  for (auto& shard : node_.shards) shard->post([&shard = *shard, now] { shard.links().set_doubts(now); });
 }
 
 namespace {
@@ -106,11 +148,13 @@ void Links::say_unused(const control::ConfigMap* defaults) const {
 
 Result<link::LinkDefinition> Links::parse(const std::string& name, const std::string& text) const {
   auto link = link::parse_link(name, text);
+  if (link) link::add_failback_flow(*link);
   if (link && service_.schemas.registry() != nullptr) link::add_schemas_flow(*link);
   return link;
 }
 
 void Links::define(const std::string& name, const std::string& text, Held& held) {
+  held.is_redefined = held.values != nullptr;
   held.text = text;
   held.values = values_;
   if (held.agent) {
@@ -177,6 +221,12 @@ void Links::record_gap(const link::AccountName& name, int32_t partition, const l
   if (at != links_.end() && at->second.agent) at->second.agent->gaps().record(gaps_key(name, partition), gap);
 }
 
+void Links::refresh_trims() {
+  for (auto& [name, held] : links_) {
+    if (held.agent) held.agent->refresh_trims();
+  }
+}
+
 void Links::plan_again() {
   for (auto& [name, held] : links_) {
     if (held.agent) held.agent->plan_soon();
@@ -203,7 +253,6 @@ std::vector<LinkReport> Links::report() const {
     LinkReport& report = reports.emplace_back();
     if (held.agent) {
       report = held.agent->report();
-      held.agent->refresh_trims();
     } else {
       report.state = held.refusal.empty() ? "paused" : "refused";
       report.reason = held.refusal;
@@ -231,7 +280,24 @@ std::vector<LinkReport> Links::report() const {
           "its mirrors stay read-only until 'link failover' makes them writable or they are deleted";
     report.definition = "{}";
   }
+  add_failbacks(reports);
   return reports;
+}
+
+void Links::add_failbacks(std::vector<LinkReport>& reports) const {
+  const auto add = [&](const std::string& topic, const link::Failback& failback) {
+    const auto report = std::ranges::find(reports, failback.link, &LinkReport::name);
+    const auto wait = failback_coordinator_.waits().find(topic);
+    if (report == reports.end() || link::coordinator_of(failback.link, *image_) != node_.node_id) return;
+    report->failbacks.push_back({topic, std::string(name_of(failback.step)),
+                                 wait == failback_coordinator_.waits().end() ? "" : wait->second,
+                                 failback.saved_topic, failback.kept_topic});
+  };
+  for (const auto& [topic, order] : failbacks_->orders)
+    if (order->is_running()) add(topic, *order);
+  for (const auto& [topic, cut] : failbacks_->cuts)
+    if (cut->is_open() || image_->find_topic(cut->saved_topic) || image_->find_topic(cut->kept_topic))
+      add(topic, *cut);
 }
 
 }  // namespace tributary::broker

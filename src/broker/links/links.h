@@ -7,17 +7,21 @@
 #include <memory>
 #include <string>
 
+#include "links/failback_coordinator.h"
 #include "links/link_agent.h"
+#include "links/link_health.h"
 #include "links/link_report.h"
 #include "links/link_service.h"
 #include "links/promotions.h"
+#include "links/saving_link.h"
 #include "tributary/link/mirror_topic.h"
 
 namespace tributary::broker {
 
 class Links {
  public:
-  explicit Links(LinkService& service) : service_(service), promotions_(service) {}
+  explicit Links(LinkService& service)
+      : service_(service), promotions_(service), failback_coordinator_(service), saving_(service.node) {}
 
   // The metadata has a new revision, or the static configuration has changed.
   void reconfigure(const control::ImagePtr& image);
@@ -25,7 +29,10 @@ class Links {
   void request_metadata_refresh(const std::string& link);
   // A mirror that is led here wants to skip offsets of its source.
   void record_gap(const link::AccountName& name, int32_t partition, const link::OffsetSpan& gap);
-  void plan_again();  // the hold has changed
+  void refresh_trims();                 // see LinkAgent
+  void plan_again();                    // the hold has changed
+  void set_replaced(bool is_replaced);  // by a recovery
+  void tell_doubts();                   // an agent has learned which topics its source has replaced
   std::vector<LinkReport> report() const;
 
   // What the other links that gather into the same partition allow; see link::GroupOffset::limit.
@@ -45,6 +52,7 @@ class Links {
     link::GatheredTopics gathered = {};
     std::optional<NamePatterns> groups = {};  // null: it copies no offsets
     link::Waiver waiver = {};
+    bool is_redefined = false;  // its agent is not the first one since this broker has started
     uint64_t group_offsets = 0, group_errors = 0;  // of its earlier agents
   };
 
@@ -52,6 +60,7 @@ class Links {
   void say_unused(const control::ConfigMap* defaults) const;
   Result<link::LinkDefinition> parse(const std::string& name, const std::string& text) const;
   void define(const std::string& name, const std::string& text, Held& held);
+  void add_failbacks(std::vector<LinkReport>& reports) const;
   void tell_shards(const std::map<std::string, std::string>& definitions) const;
 
   LinkService& service_;
@@ -60,7 +69,13 @@ class Links {
   std::shared_ptr<const config::Values> values_;
   std::shared_ptr<const link::MirrorTopics> mirrors_ = std::make_shared<const link::MirrorTopics>();
   std::map<std::string, Held> links_;
+  link::FailbacksPtr failbacks_ = link::Failbacks::read(nullptr);
+  WriteDoubts doubts_;  // as told to the shards
+  bool is_replaced_ = false;
   Promotions promotions_;
+  FailbackCoordinator failback_coordinator_;
+  SavingLink saving_;
+  LinkHealth health_{service_};
 };
 
 }  // namespace tributary::broker

@@ -295,6 +295,7 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
   report.link = work_->link->name;
   report.flow = work_->link->flows[copy.feed.flow].name;
   report.topic = copy.partition->name().topic;
+  report.topic_id = copy.partition->topic_id();
   report.partition = copy.partition->name().partition;
   report.source_topic = copy.feed.topic;
   report.source_partition = copy.feed.partition;
@@ -406,6 +407,7 @@ void ShardLinks::set(const std::string& name, LinkWorkPtr work) {
 CountsByFlow ShardLinks::counts() const {
   CountsByFlow counts = earlier_counts_;
   for (const auto& [name, link] : links_) link.add_counts(counts);
+  std::erase_if(counts, [](const auto& one) { return std::get<0>(one.first) == link::kSavingLink; });
   return counts;
 }
 
@@ -451,22 +453,11 @@ void ShardLinks::on_config(replica::Partition& partition) {
 }
 
 void ShardLinks::report(std::vector<CopyReport>& copies) const {
-  for (const auto& [name, link] : links_) link.report(copies);
+  for (const auto& [name, link] : links_)
+    if (name != link::kSavingLink) link.report(copies);
   shard_.for_each_partition([&](const replica::Partition& partition) {
     if (partition.is_leader() && !report_closed(partition, copies)) report_rest(partition, copies);
   });
-}
-
-std::vector<reports::BlockedPartition> ShardLinks::blocked_partitions() const {
-  std::vector<reports::BlockedPartition> blocked;
-  if (write_blocks_.empty()) return blocked;
-  shard_.for_each_partition([&](const replica::Partition& partition) {
-    const auto& [topic, index] = partition.name();
-    if (partition.is_blocked && partition.is_leader() &&
-        partition.high_watermark() == partition.log().next_offset())
-      blocked.push_back({topic, index, write_blocks_.at(topic)});
-  });
-  return blocked;
 }
 
 // Tells a recovery where a log ends that it is about to copy. Returns false for other partitions.
@@ -551,9 +542,9 @@ void ShardLinks::say_step(const replica::Partition& partition, const link::Mirro
                           CopyReport& report) {
   const Offset end = partition.log().end_offset();
   if (mirror.state == link::MirrorTopicState::kReturning) {
-    const bool done = LogCuts::is_done(partition, common_end(mirror, report.partition));
-    report.state = done ? link::kReturned : "returning";
-    if (!done) report.reason = "waiting for all replicas to delete the records that the source never had";
+    report.state = name_of(mirror.state);
+    if (!LogCuts::is_done(partition, common_end(mirror, report.partition)))
+      report.reason = "waiting for all replicas to delete the records that the source never had";
   } else if (mirror.state == link::MirrorTopicState::kRejoining) {
     report.state = link::kRejoining;
     const bool ends_transactions = has_more_than_source(partition, mirror);
@@ -576,7 +567,7 @@ void ShardLinks::on_added(replica::Partition& partition) { note_origin(partition
 void ShardLinks::note_origin(replica::Partition& partition) const {
   const auto& [topic, index] = partition.name();
   partition.is_mirror = is_mirror(topic);
-  partition.is_blocked = write_blocks_.contains(topic);
+  note_failback(partition);
   const bool is_closed = in_recovery_ && link::is_closed(*in_recovery_, topic);
   partition.is_restoring = is_closed || (partition.is_mirror && mirror_of(topic)->is_restoring());
   const link::MirrorTopic* mirror = mirror_of(topic);
@@ -593,7 +584,7 @@ void ShardLinks::on_image(const control::ImagePtr& before, const control::ImageP
   // Revisions share the parts that did not change, so it is enough to compare pointers.
   if (!was_in_recovery && !in_recovery_ && defaults_of(before) == defaults_of(image)) return;
   mirrors_ = link::MirrorTopics::read(defaults_of(image), *mirrors_);
-  write_blocks_ = link::read_write_blocks(defaults_of(image));
+  failbacks_ = link::Failbacks::read(defaults_of(image), failbacks_);
   shard_.for_each_partition([&](replica::Partition& partition) {
     note_origin(partition);
     if (partition.is_leader()) take_step(partition);
@@ -605,8 +596,7 @@ void ShardLinks::on_image(const control::ImagePtr& before, const control::ImageP
 void ShardLinks::take_step(replica::Partition& partition) {
   const link::MirrorTopic* mirror = mirror_of(partition.name().topic);
   if (mirror == nullptr) return;
-  if (mirror->state == link::MirrorTopicState::kReturning)
-    return cuts_.begin(partition, common_end(*mirror, partition.name().partition));
+  if (mirror->state == link::MirrorTopicState::kReturning) return cut_tail(partition, *mirror);
   const bool detaches = mirror->state == link::MirrorTopicState::kDetaching;
   if (!detaches && mirror->state != link::MirrorTopicState::kRejoining) return;
   end_copies(partition);

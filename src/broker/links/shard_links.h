@@ -15,7 +15,7 @@
 #include "partitions/log_cuts.h"
 #include "tributary/link/gathered_topics.h"
 #include "tributary/link/plan.h"
-#include "tributary/link/write_block.h"
+#include "tributary/reports/failbacks.h"
 #include "tributary/wire/archive_notes.h"
 
 namespace tributary::broker {
@@ -47,6 +47,19 @@ struct SourcesComplete {
   std::string waits_for = {};     // the source that is furthest behind
 
   void limit(TimestampMs time, const std::string& link, std::string_view why);
+};
+
+// What keeps clients from writing although the metadata does not say so, or not yet.
+struct WriteDoubts {
+  bool is_replaced = false;                        // a recovery has replaced the whole cluster
+  std::set<std::string, std::less<>> topics = {};  // they have failed over, or may have
+  bool operator==(const WriteDoubts&) const = default;
+};
+
+struct WriteBlock {
+  bool is_final = false;  // a retry is of no use
+  std::string reason;
+  bool awaits_transactions = false;
 };
 
 // The gathered partitions of a shard. All sources of a partition share one object.
@@ -170,7 +183,9 @@ class ShardLinks final : public ShardPart {
   void on_removing(replica::Partition& partition) override;
   void stop() override;
   void report(std::vector<CopyReport>& copies) const;
-  std::vector<reports::BlockedPartition> blocked_partitions() const;
+  reports::Failbacks report_failbacks() const;
+  void set_doubts(const WriteDoubts& doubts);
+  std::optional<WriteBlock> block_of(const std::string& topic) const;
   // They never fall while their link and their topic exist: not with a pause, nor with another leader.
   CountsByFlow counts() const;
   void set_defined(const std::set<std::string>& links);
@@ -198,6 +213,9 @@ class ShardLinks final : public ShardPart {
 
  private:
   void note_origin(replica::Partition& partition) const;
+  void note_failback(replica::Partition& partition) const;
+  bool has_unsaved_records(const replica::Partition& partition, Offset common) const;
+  void cut_tail(replica::Partition& partition, const link::MirrorTopic& mirror);
   void end_copies(replica::Partition& partition);
   void take_step(replica::Partition& partition);
   void keep_positions(replica::Partition& partition);
@@ -221,7 +239,8 @@ class ShardLinks final : public ShardPart {
   std::set<std::string> defined_;                  // the names of all links
   std::shared_ptr<const ExpectedLinks> expected_;  // null until the definitions are read
   std::shared_ptr<const link::MirrorTopics> mirrors_ = std::make_shared<const link::MirrorTopics>();
-  link::WriteBlocks write_blocks_;
+  link::FailbacksPtr failbacks_ = link::Failbacks::read(nullptr);
+  WriteDoubts doubts_;
 };
 
 }  // namespace tributary::broker

@@ -48,6 +48,10 @@ void take_note(std::string_view name, std::string_view value, link::SourceCatalo
   if (name == link::kNoHoldKey && source.incarnation.empty()) source.incarnation = link::kFirstIncarnation;
   if (link::SourceTopic* topic = topic_behind(link::kGatherConfigPrefix))
     topic->layout = link::parse_layout(value);
+  // One that does not fit into its first setting is past the steps that concern this cluster.
+  if (link::SourceTopic* topic = topic_behind(link::kFailbackPrefix))
+    topic->order = link::parse_failback_order(value).value_or(
+        link::FailbackOrder{{.step = link::FailbackStep::kSaving}});
   if (link::SourceTopic* topic = topic_behind(link::kMirrorConfigPrefix)) {
     if (auto mirror = link::parse_mirror_topic(value)) topic->mirror = std::move(*mirror);
   }
@@ -156,6 +160,8 @@ void SourceDetails::ask_mirrors() {
   for (const std::string& topic : std::exchange(names_, of_holds)) {
     source_->topics.at(topic).mirror.reset();
     source_->topics.at(topic).layout = {};
+    source_->topics.at(topic).order.reset();
+    names_.push_back(link::failback_key(topic));
     names_.push_back(std::string(link::kMirrorConfigPrefix) + topic);
     names_.push_back(std::string(link::kGatherConfigPrefix) + topic);
   }

@@ -70,6 +70,16 @@ void SourceWatch::look_soon() {
   if (!looking_ && timer_.time_left() > kSoon) look_in(kSoon);
 }
 
+void SourceWatch::look_now() {
+  wants_all_mirrors_ = true;
+  if (!looking_) look_in({});
+}
+
+void SourceWatch::set_hurry(std::optional<milliseconds> pause) {
+  hurry_ = pause;
+  if (pause && !looking_ && timer_.time_left() > *pause) look_in(*pause);
+}
+
 void SourceWatch::set_refused(bool is_refused) {
   if (std::exchange(is_refused_, is_refused) != is_refused && is_refused) request_metadata_refresh();
 }
@@ -127,6 +137,8 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
   if (all) details_due_ = steady_clock::now() + kDetailsEvery;
   SourceDetails::Wanted wanted;
   wants_more_ = false;
+  const bool all_mirrors =
+      std::exchange(wants_all_mirrors_, false) || all || hurry_ || topics_.size() <= kFewTopics;
   std::ranges::copy_if(wanted_.absent, std::back_inserter(wanted.absent),
                        [this](const std::string& topic) { return !next_.topics.contains(topic); });
   for (const link::ChosenTopic& chosen : topics_) {
@@ -137,12 +149,12 @@ void SourceWatch::take(const wire::MetadataResponse* answer) {
       topic.configs_fault = known->configs_fault;
       topic.defaults = known->defaults;
       topic.mirror = known->mirror;
+      topic.order = known->order;
       topic.layout = known->layout;
       topic.ends = known->ends;
     }
     if (configs_wanted_ && (all || !topic.configs)) wanted.configs.push_back(chosen.topic);
-    if (all || known == nullptr || topic.mirror || topics_.size() <= kFewTopics)
-      wanted.mirrors.push_back(chosen.topic);
+    if (all_mirrors || known == nullptr || topic.mirror) wanted.mirrors.push_back(chosen.topic);
     if (wanted_.ends.contains(chosen.topic) && !topic.ends) wanted.ends.insert(chosen.topic);
     if (wanted_.starts.contains(chosen.topic)) wanted.starts.insert(chosen.topic);
   }
@@ -175,7 +187,8 @@ void SourceWatch::finish(bool answered) {
   if (answered && in_vain) ++turn_;  // another broker may know more
   rest_ = in_vain ? std::min(2 * rest_, refresh) : kShortestRest;
   const bool is_held = answered && (!next_.hold.value_or("").empty() || is_refused_);
-  look_in(!answered || wants_more_ ? rest_ : is_held ? std::min(refresh, kWhileHeld) : refresh);
+  const milliseconds pause = std::min(refresh, hurry_.value_or(is_held ? kWhileHeld : refresh));
+  look_in(!answered ? rest_ : wants_more_ || wants_all_mirrors_ ? std::min(rest_, pause) : pause);
   if (changed) {
     catalog_ = std::make_shared<const link::SourceCatalog>(std::move(next_));
     addresses_ = addresses_of(*link_, catalog_.get());

@@ -32,6 +32,9 @@ class SourceWatch {
   // Somebody has noticed a change at the source. Asks it soon, but waits longer after each false alarm.
   void request_metadata_refresh();
   void look_soon();  // within a second, unless it is looking now
+  void look_now();   // or as soon as the present check has ended
+  // While there is a pause, it asks that often, and about all topics.
+  void set_hurry(std::optional<std::chrono::milliseconds> pause);
   // When it began to ask for what the catalog has.
   std::chrono::steady_clock::time_point read_at() const { return read_at_; }
   // The link takes the source for held. So it is asked often, and for everything.
@@ -74,6 +77,8 @@ class SourceWatch {
   std::optional<SourceDetails> details_;
   bool configs_wanted_ = false;
   bool is_refused_ = false;
+  std::optional<std::chrono::milliseconds> hurry_;
+  bool wants_all_mirrors_ = false;  // in the next check
   Details wanted_;
   bool wants_more_ = false;  // than the last check has requested
   uint64_t answers_ = 0;

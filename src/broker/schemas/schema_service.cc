@@ -6,6 +6,7 @@
 #include "tributary/config/resolve.h"
 #include "tributary/link/plan.h"
 #include "tributary/registry/registry.h"
+#include "tributary/schema/names.h"
 #include "tributary/wire/schema_topics.h"
 
 namespace tributary::broker {
@@ -128,7 +129,8 @@ class SchemaService::Host final : public registry::Host {
 
  private:
   schema::Site site() {
-    return {node_.cluster_id, TRIBUTARY_VERSION, node_.values->get_int("schema.registry.id.range"),
+    const int32_t range = node_.values->get_int("schema.registry.id.range");
+    return {node_.cluster_id, TRIBUTARY_VERSION, range < 0 ? schema::kSharedIdRange : range,
             [this](std::string_view topic) { return origins_of(topic); },
             std::stoi(node_.values->get_string("schema.registry.incompatible.error.code"))};
   }

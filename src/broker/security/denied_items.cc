@@ -8,7 +8,6 @@
 #include "tributary/link/plan.h"
 #include "tributary/link/recovery_order.h"
 #include "tributary/link/start_points.h"
-#include "tributary/link/write_block.h"
 
 namespace tributary::broker {
 namespace {
@@ -78,7 +77,8 @@ bool steers_links(std::string_view name) {
       link::kLinkConfigPrefix,     link::kMirrorConfigPrefix, link::kStartConfigPrefix,
       link::kRewindConfigPrefix,   link::kGatherConfigPrefix, link::kLinkedConfigPrefix,
       link::kAccountConfigPrefix,  link::kWaiverConfigPrefix, link::kHoldKey,
-      link::kRecoveryConfigPrefix, link::kWriteBlockPrefix,   "tributary.audit."};
+      link::kRecoveryConfigPrefix, link::kFailbackPrefix,     link::kCutPrefix,
+      link::kStandbyPrefix,        "tributary.audit."};
   return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return name.starts_with(prefix); });
 }
 

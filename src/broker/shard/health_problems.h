@@ -13,7 +13,8 @@ namespace tributary::broker {
 struct HealthProblem {
   enum class Severity {
     kWarning,    // health names it and passes: clients are served, and the next broker may stop
-    kUnhealthy,  // health fails
+    kAttention,  // health fails, because an operator has to act; but the next broker may stop
+    kUnhealthy,  // health fails, and the replicas of this node do not count when another one is to stop
   };
 
   std::string kind;     // the metric's label, from a fixed set, for example "stray_logs"

@@ -29,10 +29,12 @@ ProblemGroups by_kind_and_severity(const HealthProblems& problems) {
 }
 
 std::string problem_json(const HealthProblem& problem) {
-  return to_text(reports::HealthEntry{.kind = problem.kind,
-                                      .severity = std::string(severity_name(problem.severity)),
-                                      .subject = problem.subject.substr(0, kLongestProblemText),
-                                      .text = problem.text.substr(0, kLongestProblemText)});
+  return to_text(
+      reports::HealthEntry{.kind = problem.kind,
+                           .severity = std::string(severity_name(problem.severity)),
+                           .subject = problem.subject.substr(0, kLongestProblemText),
+                           .text = problem.text.substr(0, kLongestProblemText),
+                           .allows_restarts = problem.severity == HealthProblem::Severity::kAttention});
 }
 
 auto find_own_resource(auto& resources, NodeId self) {

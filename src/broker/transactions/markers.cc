@@ -25,6 +25,15 @@ std::optional<ErrorCode> answer_during_recovery(const replica::Partition& partit
   return is_half_copied ? ErrorCode::kNotEnoughReplicas : ErrorCode::kNone;
 }
 
+// A failback relies on the end of a log that has no open transaction. A marker that is not committed yet may
+// be that of an earlier attempt.
+bool is_needless(const replica::Partition& partition, const txn::Marker& marker) {
+  if (!partition.is_blocked) return false;
+  const auto producer = partition.log().find_producer(marker.to_record().producer_id);
+  return (!producer || producer->current_transaction_start < 0) &&
+         partition.high_watermark() == partition.log().next_offset();
+}
+
 // Appends one marker to one partition. Runs on the partition's shard.
 class MarkerAppend final : public replica::AppendObserver, public std::enable_shared_from_this<MarkerAppend> {
  public:
@@ -41,7 +50,9 @@ class MarkerAppend final : public replica::AppendObserver, public std::enable_sh
     if (const auto answer = answer_during_recovery(*place.partition, marker)) return end(*answer);
     end_in_time(here);
     if (name.topic == kOffsetsTopic) return append_by_coordinator(here, name, marker);
-    if (is_admitted(here, name, marker)) append(here, *place.partition, marker.to_record());
+    if (!is_admitted(here, name, marker)) return;
+    is_needless(*place.partition, marker) ? end(ErrorCode::kNone)
+                                          : append(here, *place.partition, marker.to_record());
   }
 
  private:

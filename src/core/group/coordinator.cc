@@ -1,5 +1,6 @@
 #include "tributary/group/coordinator.h"
 
+#include "cut_offsets.h"
 #include "describe.h"
 #include "groups.h"
 #include "membership.h"
@@ -17,7 +18,8 @@ struct Coordinator::Impl {
         membership(groups),
         modern(groups, membership),
         offsets(groups, membership, modern),
-        shares(groups, modern, offsets) {
+        shares(groups, modern, offsets),
+        cuts(groups, modern, shares) {
     groups.on_loaded([this](Group& group, const StoredRecords& records) {
       modern.restore(group, records);
       membership.loaded(group);
@@ -74,6 +76,7 @@ struct Coordinator::Impl {
   ModernMembership modern;
   Offsets offsets;
   ShareOffsets shares;
+  CutOffsets cuts;
 };
 
 namespace {
@@ -308,6 +311,17 @@ void Coordinator::forget_topics(const std::vector<std::string>& topics, std::str
     impl_->offsets.forget_topics(found, topics);
     impl_->shares.forget_deleted_topics(found);
   });
+}
+
+void Coordinator::lower_offsets(const std::vector<std::string>& topics, std::string_view group, bool fences,
+                                Lowered done) {
+  const auto serve = [fences](Impl& impl, Group& found, const RequestInfo&,
+                              const std::vector<std::string>& cut,
+                              const Lowered& reply) { impl.cuts.lower(found, cut, fences, reply); };
+  const auto refuse = [](const RequestInfo&, const auto&, ErrorCode error) {
+    return "a group cannot be loaded: " + std::string(wire::error_name(error));
+  };
+  impl_->run(group, {}, topics, std::move(done), serve, refuse);
 }
 
 size_t Coordinator::loaded_groups() const { return impl_->groups.size(); }

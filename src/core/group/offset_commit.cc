@@ -1,5 +1,7 @@
 // OffsetCommit and TxnOffsetCommit.
+#include "cut_offsets.h"
 #include "offsets.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::group {
 
@@ -114,6 +116,9 @@ void Offsets::commit_topic(Group& group, const RequestInfo& info, const wire::Of
     commit.expire_timestamp = work.expire_timestamp;
     commit.topic_id = topic_id;
     commit.order = groups_.next_order();
+    commit.is_copied = wire::find_own_tag(request.unknown_tags, wire::kCopiedOffsetTag).has_value();
+    if (const auto cut = environment.cut_of(topic.name, partition.partition_index))
+      lower_late_commit(*cut, info, request, commit);
     work.records.push_back(offset_commit_record(group.id, key, commit));
   }
 }

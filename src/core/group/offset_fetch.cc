@@ -1,6 +1,7 @@
 // OffsetFetch.
 #include "offsets.h"
 #include "tributary/wire/arena.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::group {
 
@@ -134,6 +135,7 @@ FetchedOffsets Offsets::look_up_all(const OffsetMap& offsets, const Group* stabl
                                     const FetchedGroup& request) const {
   FetchedOffsets response;
   response.group_id = request.group_id;
+  const bool tells_origin = wire::find_own_tag(request.unknown_tags, wire::kCopiedOffsetTag).has_value();
   for (auto at = offsets.begin(); at != offsets.end();) {
     const std::string& topic = at->first.topic;
     wire::OffsetFetchResponse::OffsetFetchResponseTopics out;
@@ -144,6 +146,11 @@ FetchedOffsets Offsets::look_up_all(const OffsetMap& offsets, const Group* stabl
       const bool unstable = stable != nullptr && stable->has_open_transaction({topic, key.partition});
       out.partitions.push_back(unstable ? no_offset(key.partition, ErrorCode::kUnstableOffsetCommit)
                                         : committed(key.partition, commit));
+      if (!tells_origin) continue;
+      wire::UnknownTags& tags = out.partitions.back().unknown_tags;
+      if (commit.is_copied) tags.add(wire::kCopiedOffsetTag, {});
+      if (commit.commit_timestamp <= groups_.environment().failed_back_ms(topic))
+        tags.add(wire::kBeforeFailbackTag, {});
     }
     // A deleted topic has no id, so a response that names topics by id leaves it out.
     const bool nameable = info.version < kFetchByIdSince || !out.topic_id.is_zero();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/group.h"
 
 namespace tributary::group {
@@ -68,7 +69,8 @@ CommittedOffset from_wire(const kafka::OffsetCommitValue& value) {
           .metadata = std::string(value.metadata),
           .commit_timestamp = value.commit_timestamp,
           .expire_timestamp = value.expire_timestamp,
-          .topic_id = value.topic_id};
+          .topic_id = value.topic_id,
+          .is_copied = wire::find_own_tag(value.unknown_tags, wire::kCopiedOffsetTag).has_value()};
 }
 
 StoredMetadata from_wire(const kafka::GroupMetadataValue& value) {
@@ -137,12 +139,13 @@ Result<Event> parse_foreign(wire::Reader in, int16_t type, bool deletion) {
 
 Record offset_commit_record(std::string_view group, const TopicPartition& partition,
                             const CommittedOffset& commit) {
-  const kafka::OffsetCommitValue value{.offset = commit.offset,
-                                       .leader_epoch = raw(commit.leader_epoch),
-                                       .metadata = commit.metadata,
-                                       .commit_timestamp = commit.commit_timestamp,
-                                       .expire_timestamp = commit.expire_timestamp,
-                                       .topic_id = commit.topic_id};
+  kafka::OffsetCommitValue value{.offset = commit.offset,
+                                 .leader_epoch = raw(commit.leader_epoch),
+                                 .metadata = commit.metadata,
+                                 .commit_timestamp = commit.commit_timestamp,
+                                 .expire_timestamp = commit.expire_timestamp,
+                                 .topic_id = commit.topic_id};
+  if (commit.is_copied) value.unknown_tags.add(wire::kCopiedOffsetTag, {});
   const bool expires = commit.expire_timestamp != kNoTimestamp;
   const int16_t version = expires ? kExpiringOffsetVersion : kOffsetVersion;
   return {offset_key(group, partition), prefixed(version, value, version)};

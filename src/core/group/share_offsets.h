@@ -34,12 +34,13 @@ class ShareOffsets {
   // These two take groups of any type.
   void delete_group(Group& group, const RequestInfo& info, std::string_view id, Reply<DeletedGroup> reply);
   void forget_deleted_topics(Group& group);
+  // Sends the steps to the share coordinator. The group must have no other work under way.
+  void run(Group& group, StateSteps steps, StateWork::Finish finish);
   // The coordinator is closing.
   static void abandon(Group& group);
 
  private:
   void initialize(Group& group);
-  void run(Group& group, StateSteps steps, StateWork::Finish finish);
   void send(Group& group);
   void conclude(Group& group);
   Refusal fault_of(const StateStep& step) const;

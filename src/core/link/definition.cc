@@ -219,7 +219,10 @@ Status read_link(Fields& fields, LinkDefinition& link) {
   TRIBUTARY_TRY(fields.read("group_sync_ms", link.group_sync_ms));
   TRIBUTARY_TRY(fields.read("groups", link.groups));
   TRIBUTARY_TRY(fields.read("exclude_groups", link.exclude_groups));
-  TRIBUTARY_TRY(read_flows(fields.find("flows"), link.flows));
+  TRIBUTARY_TRY(fields.read("failback", link.failback));
+  const json* flows = fields.find("flows");
+  if (link.failback.empty() || (flows != nullptr && *flows != json::array()))
+    TRIBUTARY_TRY(read_flows(flows, link.flows));
   return fields.finish();
 }
 
@@ -234,6 +237,8 @@ Status check_link(const LinkDefinition& link) {
   if (link.group_sync_ms < 100) return wrong("group_sync_ms", "must be at least 100");
   if (const auto patterns = NamePatterns::compile(link.groups, link.exclude_groups); !patterns)
     return wrong("groups", patterns.error().message);
+  if (const auto patterns = NamePatterns::compile(link.failback); !patterns)
+    return wrong("failback", patterns.error().message);
   return {};
 }
 
@@ -297,6 +302,12 @@ bool selects_more(const FlowDefinition& second, const FlowDefinition& first) {
            first.archive >= second.archive);
 }
 
+std::vector<std::string> copied_groups(const LinkDefinition& link) {
+  const bool has_mirrors = std::ranges::count(link.flows, FlowMode::kMirror, &FlowDefinition::mode) > 0;
+  return link.groups.empty() && (has_mirrors || !link.failback.empty()) ? std::vector<std::string>{".*"}
+                                                                        : link.groups;
+}
+
 Result<LinkDefinition> parse_link(std::string_view name, std::string_view text) {
   const auto object = parse_json(text);
   if (!object) return fail(Errc::kInvalidArgument, fmt::format("link {}: {}", name, object.error().message));
@@ -340,9 +351,17 @@ std::string to_json(const LinkDefinition& link) {
   if (!link.cluster_id.empty()) object["cluster_id"] = link.cluster_id;
   if (!link.credentials.empty()) object["credentials"] = link.credentials;
   if (!link.client_rack.empty()) object["client_rack"] = link.client_rack;
+  if (!link.failback.empty()) object["failback"] = link.failback;
   if (!link.schemas) object["schemas"] = false;
   for (const FlowDefinition& flow : link.flows) object["flows"].push_back(flow_json(flow));
   return json_text(object);
+}
+
+void add_failback_flow(LinkDefinition& link) {
+  if (link.failback.empty()) return;
+  FlowDefinition& flow = link.flows.emplace_back();
+  flow.name = kFailbackFlow;
+  flow.topics = link.failback;
 }
 
 void add_schemas_flow(LinkDefinition& link) {

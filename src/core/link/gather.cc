@@ -14,7 +14,7 @@ void append(std::vector<uint8_t>& out, const std::vector<uint8_t>& bytes) {
   out.insert(out.end(), bytes.begin(), bytes.end());
 }
 
-// A failback deletes only the records that it has counted. Its block ends when the topic becomes a mirror,
+// A failback deletes only the records that it has saved. Its block ends when the topic becomes a mirror,
 // which the partition may learn before the link stops the flow.
 Status write_unless_closed(replica::Partition& partition, MutableBytes batches) {
   if (partition.is_blocked) return fail(Errc::kBusy, "a failback blocks writes to the topic");

@@ -407,6 +407,9 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
   selection.schemas = {known_.catalog, key_.topic};
   selection.keeps_tombstones = known_.keeps_tombstones;
   selection.removes_added_keys = flow_->replay.has_value();
+  if (flow_->failback)
+    selection.saving = {flow_->failback->tail_of(key_.partition), flow_->takes_tails, key_.cluster_id,
+                        key_.topic};
   if (flow_->replay) selection.times = flow_->replay->times;
   if (flow_->replay && flow_->replay->placement.spreads())
     selection.share = {&flow_->replay->placement, home_.partition.name().topic,
@@ -425,8 +428,8 @@ bool GatherSource::takes_whole(const wire::BatchView& batch) const {
 // Returns whether the batch can be copied without reading its records.
 bool GatherSource::takes_unread(const wire::BatchView& batch) const {
   const RecordSelector::Selection selection = selection_for(batch);
-  const bool keeps_all =
-      selection.filter == nullptr && !selection.times.is_limited() && selection.share.placement == nullptr;
+  const bool keeps_all = selection.filter == nullptr && !selection.times.is_limited() &&
+                         selection.share.placement == nullptr && !flow_->failback;
   return keeps_all && !home_.partition.log().config().compact_policy && takes_whole(batch) &&
          origins_.of(batch).front().clusters.empty();
 }

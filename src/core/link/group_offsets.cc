@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "tributary/wire/own_tags.h"
+
 namespace tributary::link {
 namespace {
 
@@ -15,7 +17,9 @@ void read_topics(const auto& topics, std::string_view group, Committed& all) {
         all.refused.emplace_back(group, one.error_code);
       } else if (one.committed_offset >= 0) {
         all.offsets.push_back({group, topic.name, one.partition_index, one.committed_offset,
-                               one.metadata.value_or(std::string_view{})});
+                               one.metadata.value_or(std::string_view{}),
+                               wire::find_own_tag(one.unknown_tags, wire::kCopiedOffsetTag).has_value(),
+                               wire::find_own_tag(one.unknown_tags, wire::kBeforeFailbackTag).has_value()});
       }
     }
   }
@@ -31,6 +35,7 @@ ByName<wire::OffsetFetchRequest> ask_committed(std::span<const std::string> grou
     auto& asked = request.groups.emplace_back();
     asked.group_id = group;
     asked.topics.reset();
+    asked.unknown_tags.add(wire::kCopiedOffsetTag, {});
   }
   return request;
 }
@@ -94,6 +99,7 @@ void GroupOffsets::follow(std::span<const Feed> feeds, bool are_all, std::string
   feeds_.clear();
   gathered_.clear();
   for (const Feed& feed : feeds) {
+    if (feed.gathers && !names_groups_) continue;
     feeds_[feed.topic][feed.partition].push_back(feed);
     if (feed.gathers) gathered_[{feed.into, feed.into_partition}].push_back(feed);
   }
@@ -185,11 +191,16 @@ bool GroupOffsets::has_moved(const GroupOffset& offset) {
 }
 
 // A share group's offset does not expire. To set it again would erase what the group has finished behind it.
-bool GroupOffsets::is_due(const GroupOffset& offset, Offset committed) const {
-  const Offset here = offset.here();
-  if (here >= committed) return here > committed || (refreshes_ && !offset.is_share);
+// What a group has committed before a failback is older than what it has committed at the source since.
+bool GroupOffsets::is_due(const GroupOffset& offset, const Committed::One* present) const {
+  const Offset here = offset.here(), committed = present != nullptr ? present->offset : -1;
   const auto known = known_.find(key_of(offset));
-  if (known == known_.end() || known->second.here != committed) return false;
+  const bool is_remembered = known != known_.end() && known->second.here == committed;
+  const bool is_own = present != nullptr && !present->is_copied && !present->is_before_failback;
+  if (is_own && !names_groups_ && !(offset.is_share && is_remembered)) return false;
+  if (here >= committed) return here > committed || (refreshes_ && !offset.is_share);
+  if (present->is_copied && !offset.feed().gathers && offset.least().settled) return true;
+  if (!is_remembered) return false;
   return offset.limit < committed ||
          !std::ranges::equal(known->second.there, state_of(offset).there, std::less_equal<>());
 }

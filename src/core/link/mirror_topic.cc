@@ -14,6 +14,11 @@ constexpr Choice<State> kStates[] = {{"mirror", State::kMirror},       {"paused"
                                      {"promoted", State::kPromoted},   {"returning", State::kReturning},
                                      {"rejoining", State::kRejoining}};
 
+constexpr Choice<HandoverStep> kHandoverSteps[] = {{"none", HandoverStep::kNone},
+                                                   {"catching-up", HandoverStep::kCatchingUp},
+                                                   {"ready", HandoverStep::kReady},
+                                                   {"cancelled", HandoverStep::kCancelled}};
+
 Status read_ancestors(const json* list, Lineage& ancestors) {
   if (list == nullptr) return {};
   if (!list->is_array()) return wrong("ancestors", "expected a list");
@@ -56,6 +61,11 @@ Status read_origin(Fields& fields, MirrorTopic& mirror) {
   if (const json* layout = fields.find("layout")) mirror.layout = parse_layout(json_text(*layout));
   TRIBUTARY_TRY(fields.read("predecessor", mirror.predecessor));
   TRIBUTARY_TRY(fields.read("restored", mirror.is_restored));
+  TRIBUTARY_TRY(fields.read("generation", mirror.generation));
+  if (mirror.generation > INT32_MAX) return wrong("generation", "too large");
+  TRIBUTARY_TRY(fields.read("replaces", mirror.replaces));
+  TRIBUTARY_TRY(fields.read("handover", kHandoverSteps, mirror.handover.step));
+  TRIBUTARY_TRY(fields.read("handover_id", mirror.handover.id));
   return fields.read("resumes", mirror.resumes);
 }
 
@@ -71,6 +81,12 @@ void write_origin(const MirrorTopic& mirror, json& object) {
   if (!mirror.layout.steps.empty()) object["layout"] = read_json(to_json(mirror.layout));
   if (!mirror.predecessor.empty()) object["predecessor"] = mirror.predecessor;
   if (mirror.is_restored) object["restored"] = true;
+  if (mirror.generation > 0) object["generation"] = mirror.generation;
+  if (mirror.replaces) object["replaces"] = true;
+  if (mirror.handover != MirrorTopic::Handover{}) {
+    object["handover"] = name_of(kHandoverSteps, mirror.handover.step);
+    object["handover_id"] = mirror.handover.id;
+  }
   if (!mirror.resumes.empty()) object["resumes"] = mirror.resumes;
 }
 
@@ -113,6 +129,12 @@ OffsetShifts MirrorTopic::shifts_of(int32_t partition) const {
 }
 
 std::string_view name_of(MirrorTopicState state) { return name_of(kStates, state); }
+
+std::optional<int64_t> generation_of(const MirrorTopic* record, const Uuid& id) {
+  if (record == nullptr || !record->describes(id)) return 0;
+  if (record->link == kArchiveLink) return std::nullopt;
+  return record->generation + (has_left_its_source(record->state) ? 1 : 0);
+}
 
 Offset common_end(const MirrorTopic& mirror, int32_t partition) {
   const auto index = static_cast<size_t>(partition);

@@ -16,6 +16,9 @@
 namespace tributary::link {
 namespace {
 
+constexpr std::string_view kIsStillMirror =
+    "it is still a mirror in the source cluster; promote it there first";
+
 std::vector<std::string> origins_of(const SourceTopic& there) {
   if (!there.mirror || there.mirror->state == MirrorTopicState::kPromoted) return {};
   std::vector<std::string> origins = there.mirror->origins;
@@ -50,6 +53,7 @@ Plan Planner::run(std::span<const ChosenTopic> topics) {
   plan_.fault = fault_of_source(topics);
   if (!plan_.fault.empty()) return std::move(plan_);
   plan_.has_all_sources = !source_.brokers.empty();
+  plan_.copies_groups_by_default = !control::broker_below(here_.image, control::kFailbackLevel);
   for (const ChosenTopic& chosen : topics) {
     if (const auto there = source_.topics.find(chosen.topic); there != source_.topics.end())
       plan_topic(chosen, there->second);
@@ -58,6 +62,7 @@ Plan Planner::run(std::span<const ChosenTopic> topics) {
   if (!source_.brokers.empty()) {
     close_accounts();
     refuse_left_over();
+    follow_orders();
     warn_of_idle_flows(topics);
     plan_.starts = starts_.changes();
   }
@@ -132,7 +137,14 @@ void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {
   if (there.mirror)
     planned.lineage = there.mirror->lineage_of(chosen.topic, there.id, there.partitions.size());
   const bool mirrors = link_.flows[chosen.flow].mode == FlowMode::kMirror;
-  if (mirrors) planned.into = choose_home(planned);
+  if (link_.flows[chosen.flow].name == kFailbackFlow) {
+    if (!there.mirror || there.mirror->cluster_id != here_.cluster_id ||
+        !here_.image.find_topic(there.mirror->topic))
+      return;
+    planned.into = there.mirror->topic;
+  } else if (mirrors) {
+    planned.into = choose_home(planned);
+  }
   planned_.insert(planned.into);
   chosen_.insert(account_name(planned));
   warn_of_displaced_flows(chosen);
@@ -192,6 +204,15 @@ void Planner::warn_of_displaced_flows(const ChosenTopic& chosen) {
 // Reports why a topic that came from this cluster is not copied.
 void Planner::leave_out(const PlannedTopic& planned) {
   const std::string& into = planned.into;
+  const auto& copy = planned.there.mirror;
+  if (const control::TopicPtr original = here_.image.find_topic(copy->topic_id);
+      original && link_.flows[planned.flow].mode == FlowMode::kMirror) {
+    const MirrorTopic* own = here_.mirrors.find(original->name);
+    if (own == nullptr || own->state == MirrorTopicState::kPromoted) {
+      counterparts_.emplace(original->name, &planned.there);
+      plan_.returns.emplace(original->name, fail(Errc::kBusy, std::string(kIsStillMirror)));
+    }
+  }
   if (!here_.image.find_topic(into)) return;
   if (link_.flows[planned.flow].mode == FlowMode::kGather) {
     if (account_of(planned) == nullptr) return;
@@ -202,13 +223,11 @@ void Planner::leave_out(const PlannedTopic& planned) {
     wait_for(into, why);
     return refuse(into, why);
   }
-  plan_.returns.emplace(
-      into, fail(Errc::kBusy, "it is still a mirror in the source cluster; promote it there first"));
+  plan_.returns.emplace(into, fail(Errc::kBusy, std::string(kIsStillMirror)));
   const MirrorTopic* record = here_.mirrors.find(into);
   if (record == nullptr || record->link != link_.name || !is_copied(record->state)) return;
-  const auto& copy = planned.there.mirror;
   refuse(into,
-         copy && copy->cluster_id == here_.cluster_id && copy->topic != into
+         copy->cluster_id == here_.cluster_id && copy->topic != into
              ? fmt::format(
                    "the source topic is now a copy of this cluster's topic {}; delete this mirror when you "
                    "no longer need its records, and then run 'tributary config unset --broker-defaults {}{}'",
@@ -226,12 +245,17 @@ void Planner::warn_of_idle_flows(std::span<const ChosenTopic> topics) {
   }
   for (size_t i = 0; i < link_.flows.size(); ++i) {
     const FlowDefinition& flow = link_.flows[i];
-    if (flow.name != kSchemasFlow && !busy.contains(i))
+    if (flow.name != kSchemasFlow && flow.name != kFailbackFlow && !busy.contains(i))
       plan_.warnings.push_back(
           fmt::format("flow {} matches no topic of the source (topics: {}); check the pattern{}", flow.name,
                       fmt::join(flow.topics, ", "),
                       link_.credentials.empty() ? "" : ", and the user's permissions at the source"));
   }
+}
+
+void Planner::refuse_for_good(const std::string& topic, std::string why) {
+  plan_.stuck.insert(topic);
+  refuse(topic, std::move(why));
 }
 
 // Reports this link's mirrors that no longer have a source, because clients still cannot write to them.
@@ -264,18 +288,24 @@ std::vector<ChosenTopic> choose_topics(const LinkDefinition& link, const SourceC
   std::vector<ChosenTopic> chosen;
   // The index in `chosen`, by the name here and, for gathering, the topic there.
   std::map<std::pair<std::string, std::string>, size_t> taken;
+  std::set<std::string_view> mirrored;  // topics there
   for (size_t i = 0; i < link.flows.size(); ++i) {
     const FlowDefinition& flow = link.flows[i];
     const auto patterns = NamePatterns::compile(flow.topics, flow.exclude);
     for (const auto& [name, topic] : source.topics) {
       if (!patterns || !patterns->match(name) || (name.starts_with(kSideTopicPrefix) && !flow.replay))
         continue;
+      if (flow.name == kFailbackFlow && mirrored.contains(name)) continue;
+      if (flow.mode == FlowMode::kMirror) mirrored.insert(name);
       std::string into = destination_of(link, flow, name);
       // Only who names the topic means to replace the schemas of this cluster.
       if (into == wire::kSchemasTopic && has_schemas_flow(link) && std::ranges::count(flow.topics, name) == 0)
         continue;
       const bool mirrors = flow.mode == FlowMode::kMirror;
-      const auto [at, is_new] = taken.try_emplace({into, mirrors ? "" : name}, chosen.size());
+      // The failback flow finds the name here later, so it displaces no other.
+      const bool has_name = mirrors && flow.name != kFailbackFlow;
+      const auto [at, is_new] =
+          taken.try_emplace({mirrors && !has_name ? "" : into, has_name ? "" : name}, chosen.size());
       if (is_new) chosen.push_back({i, name, std::move(into)});
       ChosenTopic& first = chosen[at->second];
       if (mirrors ? first.topic != name : selects_more(flow, link.flows[first.flow]))

@@ -108,9 +108,9 @@ void Planner::mirror(const PlannedTopic& planned) {
   const control::TopicPtr topic = here_.image.find_topic(planned.into);
   if (topic && (record == nullptr || record->state == MirrorTopicState::kPromoted))
     offer_return(planned, *topic);
-  if (std::string fault = fault_of(record, planned, topic != nullptr); !fault.empty())
-    return refuse(planned.into, std::move(fault));
   const bool is_ours = record != nullptr && record->link == link_.name;
+  if (std::string fault = fault_of(record, planned, topic != nullptr); !fault.empty())
+    return is_ours ? refuse_for_good(planned.into, std::move(fault)) : refuse(planned.into, std::move(fault));
   if (is_ours && has_left_its_source(record->state)) return;
   if (topic && has_other_source(*record, planned)) return rejoin(*record, planned, *topic);
   if (std::string why = is_ours && !topic ? why_deleted_mirror_waits(*record, planned) : ""; !why.empty())
@@ -132,6 +132,7 @@ void Planner::mirror(const PlannedTopic& planned) {
   const bool is_passing =
       is_ours && topic &&
       (record->state == MirrorTopicState::kReturning || record->state == MirrorTopicState::kRejoining);
+  if (is_ours && topic) receive_handover(planned, wanted);
   if (!is_ours || (wanted != *record && !is_passing)) plan_.records.emplace(planned.into, wanted);
   if (!is_ours || !is_copied(record->state)) return;
 
@@ -198,6 +199,8 @@ MirrorTopic Planner::record_for(const PlannedTopic& planned, MirrorTopic record)
   if (!there.id.is_zero()) record.topic_id = there.id;
   record.origins = planned.origins;
   record.ancestors = planned.lineage;
+  record.generation =
+      generation_of(there.mirror ? &*there.mirror : nullptr, there.id).value_or(record.generation);
   if (there.layout.topic_id == there.id) {
     record.layout.steps = there.layout.steps;
   } else if (there.mirror && there.mirror->describes(there.id)) {
@@ -220,6 +223,15 @@ void Planner::offer_return(const PlannedTopic& planned, const control::TopicImag
                   : fmt::format("the source copied another topic: {} with id {}", there.mirror->topic,
                                 there.mirror->topic_id.to_string()));
   }
+  counterparts_.emplace(topic.name, &there);
+  const Direction direction = direction_of(planned, topic);
+  if (direction == Direction::kLeads)
+    return no(
+        fmt::format("it has replaced {} of the source, so it has the newer records. Fail back in the "
+                    "source cluster, {}, instead",
+                    planned.topic, source_.cluster_id));
+  if (direction == Direction::kInDoubt && there.order && there.order->is_running())
+    return no("the source's topic is failing back to this one");
   if (there.partitions.size() < topic.partitions.size())
     return no(fmt::format("it has {} partitions here, but only {} at the source", topic.partitions.size(),
                           there.partitions.size()));
@@ -229,19 +241,12 @@ void Planner::offer_return(const PlannedTopic& planned, const control::TopicImag
   record.ends = std::move(way->ends);
   record.shifts = std::move(way->shifts);
   record.has_own_retention = source_.hold.has_value();  // it may have older records than the source
-  if (before != nullptr) {
-    record.predecessor = before->predecessor_of(topic.id);
-    const bool is_copy_of_ours = std::ranges::count(planned.lineage, topic.id, &Ancestor::topic_id) > 0;
-    if (before->link == link_.name && !is_copy_of_ours)
-      record.reason =
-          "this link has promoted it; specify it with --topic to discard the records that exist only here";
-  }
-  plan_.without_starts.insert(planned.topic);
-  if (there.starts && std::ranges::count(there.trimmed, -1) == 0) {
-    std::vector<Offset>& trims = plan_.trims[topic.name];
-    for (const Offset until : there.trimmed)
-      trims.push_back(record.shifts_of(static_cast<int32_t>(trims.size())).behind(until));
-  }
+  if (before != nullptr) record.predecessor = before->predecessor_of(topic.id);
+  if (direction == Direction::kInDoubt)
+    record.reason =
+        "it was promoted in this cluster, so the failback normally belongs in the other one. To undo the "
+        "promotion instead, name the topic with --topic";
+  note_trims(planned, record, direction == Direction::kInDoubt);
   plan_.returns.emplace(topic.name, std::move(record));
 }
 
@@ -253,10 +258,11 @@ std::string Planner::fault_of(const MirrorTopic* record, const PlannedTopic& pla
   const bool is_own = record == nullptr || (is_foreign && record->state == MirrorTopicState::kPromoted);
   if (is_own && exists)
     return fmt::format("a topic of this name exists here and is not a mirror{}",
-                       may_return ? fmt::format("; 'tributary link failback {} --dry-run' shows which of its "
-                                                "records it would lose by becoming a mirror",
-                                                link_.name)
-                                  : "");
+                       may_return
+                           ? fmt::format("; 'tributary link failback {} --dry-run' shows what it takes "
+                                         "to become one",
+                                         link_.name)
+                           : "");
   if (record == nullptr) return control::target_name_fault(planned.into).value_or("");
   if (record->link.empty()) return record->reason;
   if (record->is_restoring()) return "waiting until it is restored from the archive";
@@ -324,10 +330,11 @@ void Planner::feed_mirror(const PlannedTopic& planned, const control::TopicImage
                           const MirrorTopic& record, const TopicStart& start) {
   const SourceTopic& there = planned.there;
   if (topic.partitions.size() > there.partitions.size())
-    refuse(planned.into,
-           fmt::format(
-               "it has {} partitions here, but only {} at the source; add partitions to the source topic",
-               topic.partitions.size(), there.partitions.size()));
+    refuse_for_good(
+        planned.into,
+        fmt::format(
+            "it has {} partitions here, but only {} at the source; add partitions to the source topic",
+            topic.partitions.size(), there.partitions.size()));
   if (topic.partitions.size() < there.partitions.size())
     plan_.partitions.emplace(planned.into, static_cast<int32_t>(there.partitions.size()));
   refuse_leaderless(topic);

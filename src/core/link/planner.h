@@ -1,5 +1,6 @@
 // Makes one plan (tributary/link/plan.h). plan.cc checks the source, plan_mirror.cc has the mirrors,
-// plan_retention.cc their retention, plan_gather.cc the gathered topics, and plan_accounts.cc the accounts.
+// plan_retention.cc their retention, plan_orders.cc the failbacks, plan_gather.cc the gathered topics, and
+// plan_accounts.cc the accounts.
 #pragma once
 #include "tributary/link/plan.h"
 
@@ -32,6 +33,7 @@ class Planner {
   void wait_for(const std::string& into, const std::string& why);
   void note_fed(const control::TopicImage& topic);  // each partition of the planned topic has a reader
   void refuse(const std::string& topic, std::string why) { plan_.refused.emplace(topic, std::move(why)); }
+  void refuse_for_good(const std::string& topic, std::string why);
   void refuse_left_over();
   void refuse_leaderless(const control::TopicImage& topic);
   Lineage lineage_here(const control::TopicImage& topic) const;  // begins with the topic itself
@@ -52,6 +54,17 @@ class Planner {
   void follow_configs(const std::string& topic, const std::map<std::string, std::string>& settings);
   void feed_mirror(const PlannedTopic& planned, const control::TopicImage& topic, const MirrorTopic& record,
                    const TopicStart& start);
+
+  enum class Direction { kYields, kInDoubt, kLeads };  // of the topic here
+  Direction direction_of(const PlannedTopic& planned, const control::TopicImage& topic) const;
+  void note_trims(const PlannedTopic& planned, const MirrorTopic& record, bool is_in_doubt);
+  void hurry(std::chrono::milliseconds pause);
+  void receive_handover(const PlannedTopic& planned, MirrorTopic& record);
+  std::string successor_of(const std::string& topic) const;
+  FailbackOrder give_handover(const std::string& topic, FailbackOrder order);
+  FailbackOrder with_way_back(const std::string& topic, FailbackOrder order);
+  void follow_order(const std::string& topic, const FailbackOrder& stored);
+  void follow_orders();
 
   // Takes out of `settings` what would delete records that the mirror is meant to keep.
   void protect_records(const PlannedTopic& planned, const MirrorTopic& record, MirrorSettings& settings);
@@ -94,8 +107,9 @@ class Planner {
   std::set<AccountName> chosen_;
   bool is_fed_ = false;  // of the topic that is being planned
   StartPoints starts_;
-  std::set<std::string> planned_;                // names here, whatever came of them
-  std::map<std::string, GatherLayout> layouts_;  // to write, by topic
+  std::set<std::string> planned_;                           // names here, whatever came of them
+  std::map<std::string, GatherLayout> layouts_;             // to write, by topic
+  std::map<std::string, const SourceTopic*> counterparts_;  // of the writable topics here
   Plan plan_;
 };
 

@@ -10,12 +10,17 @@ using State = MirrorTopicState;
 template <typename Visit>
 void for_each_on_its_way(const PromotionView& here, Visit visit) {
   here.mirrors.for_each([&](const std::string& name, const MirrorTopic& mirror) {
-    if (is_on_its_way(mirror.state) && coordinator_of(mirror.link, here.image) == here.self)
+    if (awaits_leaders(mirror) && coordinator_of(mirror.link, here.image) == here.self)
       visit(name, mirror, here.image.find_topic(name));
   });
 }
 
 }  // namespace
+
+bool awaits_leaders(const MirrorTopic& mirror) {
+  return is_on_its_way(mirror.state) ||
+         (mirror.state == State::kMirror && mirror.handover.step == HandoverStep::kCatchingUp);
+}
 
 std::set<NodeId> leaders_to_ask(const PromotionView& here) {
   std::set<NodeId> leaders;
@@ -42,7 +47,7 @@ std::optional<std::vector<Offset>> all_ends(const std::string& name, const contr
 }
 
 std::string_view last_word_of(State state) {
-  return state == State::kPromoting ? kCopied : state == State::kDetaching ? kPromoted : kReturned;
+  return state == State::kPromoting ? kCopied : state == State::kDetaching ? kPromoted : kCaughtUp;
 }
 
 // A restored mirror must not be promoted: that would abort the transactions that its source ends later.
@@ -55,11 +60,12 @@ void end_step(MirrorTopic& mirror, bool exists) {
     mirror = std::move(*resumed);
     return;
   }
-  if (mirror.state == State::kReturning) mirror.ends.clear();
+  if (mirror.state == State::kMirror) {
+    mirror.handover.step = HandoverStep::kReady;
+    return;
+  }
   mirror.resumes.clear();
-  mirror.state = mirror.state == State::kPromoting   ? State::kDetaching
-                 : mirror.state == State::kDetaching ? State::kPromoted
-                                                     : State::kMirror;
+  mirror.state = mirror.state == State::kPromoting ? State::kDetaching : State::kPromoted;
 }
 
 void rejoin(MirrorTopic& mirror, const std::vector<Offset>& log_ends) {

@@ -58,6 +58,7 @@ constexpr std::pair<std::string_view, std::string_view> kOlderRoutes[] = {
     {"POST", "/v1/links/*/promote"},
     {"POST", "/v1/links/*/failover"},
     {"POST", "/v1/links/*/failback"},
+    {"POST", "/v1/links/*/handover"},
     {"POST", "/v1/links/*/waive"},
     {"POST", "/v1/links/*/rewind"}};
 constexpr std::string_view kProxyHeaders[] = {"forwarded", "x-forwarded-for", "x-real-ip"};

@@ -71,7 +71,7 @@ class FlowWalk {
   }
 
   void check_declared(const Cluster& source, const std::string& topic, Position position) {
-    if (source.topics.empty() || !source.links.empty()) return;  // its topics come from elsewhere
+    if (source.topics.empty() || !source.copies_from.empty()) return;  // its topics come from elsewhere
     if (topics_[source.name].contains(topic)) return;
     std::vector<std::string_view> names;
     names.reserve(source.topics.size());

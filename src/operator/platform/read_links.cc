@@ -40,15 +40,49 @@ void add_link(Reader& reader, YamlNode link, const Cluster& source, Cluster& tar
       reader.error(field.fields.position, field.name + " is derived from the source cluster; remove it here");
     if (field.name == "stand_in" && reader.text(&field.fields, kFlagForm) == "true")
       target.stands_in_for.insert(source.name);
-    if (field.name != "from" && field.name != "to" && field.name != "stand_in")
+    if (field.name != "from" && field.name != "to" && field.name != "stand_in" && field.name != "failback")
       fields.push_back(std::move(field));
   }
   target.links.push_back({source.name, map_node(std::move(fields), link.position)});
 }
 
+// Returns regular expressions for the names of the link's mirrors.
+std::vector<std::string> mirror_patterns(const Declaration& link) {
+  std::vector<std::string> patterns;
+  for (const YamlNode& flow : Reader::items(field_of(link.fields, "flows"))) {
+    const YamlNode *mode = field_of(flow, "mode"), *into = field_of(flow, "into");
+    if (mode != nullptr && mode->text != "mirror") continue;
+    const std::string name =
+        replaced(replaced(into ? into->text : link::kTopicMark, "{link}", link.name), ".", "[.]");
+    for (const YamlNode& topic : Reader::items(field_of(flow, "topics"))) {
+      std::string pattern =
+          replaced(name, link::kTopicMark, is_plain_name(topic.text) ? topic.text : "(" + topic.text + ")");
+      if (std::ranges::count(patterns, pattern) == 0) patterns.push_back(std::move(pattern));
+    }
+  }
+  return patterns;
+}
+
+// By this link, a region learns that its mirrors have taken over, and fails back.
+void add_link_back(Reader& reader, const Cluster& holder, Cluster& region) {
+  const Declaration forth = *std::ranges::find(holder.links, region.name, &Declaration::name);
+  const Position position = forth.fields.position;
+  if (std::ranges::count(region.links, holder.name, &Declaration::name) == 0) {
+    std::vector<Declaration> inherited;
+    for (const char* name : {"metadata_refresh_ms", "group_sync_ms", "exclude_groups", "schemas"})
+      if (const YamlNode* value = field_of(forth.fields, name)) inherited.push_back({name, *value});
+    add_link(reader, map_node(std::move(inherited), position), holder, region);
+  }
+  YamlNode& back = std::ranges::find(region.links, holder.name, &Declaration::name)->fields;
+  std::vector<Declaration> fields = reader.entries(&back);
+  fields.push_back({"failback", list_node(mirror_patterns(forth), position)});
+  back = map_node(std::move(fields), back.position);
+}
+
 }  // namespace
 
 void read_links(Reader& reader, const YamlNode& root, const Members& members, Description& description) {
+  std::set<std::pair<size_t, size_t>> ways_back;  // the holder of mirrors, and their source
   for (const YamlNode& link : Reader::items(field_of(root, "links"))) {
     const auto sources = selected_clusters(reader, reader.required(link, "from"), members);
     const auto targets = selected_clusters(reader, reader.required(link, "to"), members);
@@ -58,11 +92,18 @@ void read_links(Reader& reader, const YamlNode& root, const Members& members, De
                                description.clusters[*sources.begin()].title));
     for (const size_t target : targets) {
       for (const size_t source : sources) {
-        if (source != target)
-          add_link(reader, link, description.clusters[source], description.clusters[target]);
+        if (source == target) continue;
+        Cluster &from = description.clusters[source], &to = description.clusters[target];
+        add_link(reader, link, from, to);
+        to.copies_from.insert(from.name);
+        if (reader.has_errors() || mirror_patterns(to.links.back()).empty()) continue;
+        to.mirrors.insert(from.name);
+        if (reader.text(field_of(link, "failback"), kFlagForm) != "false") ways_back.emplace(target, source);
       }
     }
   }
+  for (const auto& [holder, region] : ways_back)
+    add_link_back(reader, description.clusters[holder], description.clusters[region]);
 }
 
 }  // namespace tributary::platform

@@ -109,10 +109,20 @@ class SecretsReader {
     if (target.schema_ids)
       source.acls.push_back(link_rule(user, {"read", "describe_configs"}, "topic",
                                       text_node(std::string(wire::kSchemasTopic), link.position)));
-    else if (source.schema_ids)  // its filters ask the source's registry, also for referenced subjects
+    else if (source.schema_ids &&
+             target.copies_from.contains(
+                 source.name))  // its filters ask the source's registry, also for referenced subjects
       source.acls.push_back(link_rule(user, {"read"}, "topic", text_node(".*", link.position), "@schema:"));
     const auto reverse = std::ranges::find(source.links, target.name, &Declaration::name);
     if (reverse != source.links.end()) add_failback_rules(user, *reverse, source);
+    if (field_of(link, "groups") != nullptr) return;
+    // It copies all groups that it can see. On the way back, these are the ones that have come here.
+    const bool mirrors = target.mirrors.contains(source.name);
+    if (!mirrors && field_of(link, "failback") == nullptr) return;
+    const YamlNode* arrived = mirrors ? nullptr : field_of(reverse->fields, "groups");
+    for (const YamlNode& group :
+         arrived ? Reader::items(arrived) : std::vector{text_node(".*", link.position)})
+      source.acls.push_back(link_rule(user, {"describe"}, "group", group));
   }
 
   // The regions may have the same users, each with passwords of its own. So the names here have the region.

@@ -28,17 +28,36 @@ Reply post_waive(Call& call) {
   return call.named(options.name).dry_run(options.dry_run).run(ops::link_waive, options);
 }
 
+Call& take_topics(Call& call, auto& options) {
+  return call.named(options.name).take("topics", options.topics, "--topic").dry_run(options.dry_run);
+}
+
 template <auto kOperation>
 Reply post_to_link(Call& call) {
   ops::LinkTopicsOptions options;
-  call.named(options.name).take("topics", options.topics, "--topic").dry_run(options.dry_run);
-  return call.run(kOperation, options);
+  return take_topics(call, options).run(kOperation, options);
+}
+
+Reply post_promote(Call& call) {
+  ops::LinkTopicsOptions options;
+  return take_topics(call, options).take("handover", options.handover).run(ops::link_promote, options);
+}
+
+Reply post_failover(Call& call) {
+  ops::LinkTopicsOptions options;
+  return take_topics(call, options).take("replace", options.replaces).run(ops::link_failover, options);
 }
 
 Reply post_failback(Call& call) {
   ops::LinkFailbackOptions options;
-  call.named(options.name).take("topics", options.topics, "--topic").take("force", options.force);
-  return call.take("lossless", options.lossless).dry_run(options.dry_run).run(ops::link_failback, options);
+  take_topics(call, options).take("force", options.force).take("lossless", options.lossless);
+  return call.take("take_back", options.takes_back).run(ops::link_failback, options);
+}
+
+Reply post_handover(Call& call) {
+  ops::LinkFailbackOptions options;
+  call.command.add_flag("--handover");
+  return take_topics(call, options).run(ops::link_hand_over, options);
 }
 
 Reply post_rewind(Call& call) {
@@ -79,9 +98,10 @@ constexpr Route kLinkRoutes[] = {
     {"DELETE", "/v1/links/*", "link delete", delete_link},
     {"POST", "/v1/links/*/pause", "link pause", post_to_link<ops::link_pause>},
     {"POST", "/v1/links/*/resume", "link resume", post_to_link<ops::link_resume>},
-    {"POST", "/v1/links/*/promote", "link promote", post_to_link<ops::link_promote>},
-    {"POST", "/v1/links/*/failover", "link failover", post_to_link<ops::link_failover>},
+    {"POST", "/v1/links/*/promote", "link promote", post_promote},
+    {"POST", "/v1/links/*/failover", "link failover", post_failover},
     {"POST", "/v1/links/*/failback", "link failback", post_failback},
+    {"POST", "/v1/links/*/handover", "link failback", post_handover},
     {"POST", "/v1/links/*/rewind", "link rewind", post_rewind},
     {"POST", "/v1/links/*/waive", "link waive", post_waive},
     {"POST", "/v1/replay", "replay", post_replay},

@@ -76,7 +76,7 @@ TEST(RegionFiles, SevenRegionsAndACentre_HaveLinksFromEachToTheCentre) {
     EXPECT_EQ(values.get_string("region"), file.stem());
     if (file.stem() == "central") continue;
     regions.push_back(file.stem());
-    EXPECT_THAT(links_of(values), testing::IsEmpty());
+    EXPECT_THAT(links_of(values), testing::ElementsAre("central")) << "for a failback";
   }
   EXPECT_EQ(regions.size(), 7u);
   EXPECT_EQ(links_of(loaded(kRoot / "config/regions/central.yaml", {})), regions);
@@ -90,7 +90,9 @@ TEST(RegionFiles, Regions_DifferOnlyInWhoTheyAre) {
     std::map<std::string, std::string> rest;
     for (const auto& [name, entry] : values.explicit_values()) rest[name] = entry.value;
     EXPECT_TRUE(ids.insert(rest["cluster.id"]).second) << file;
-    for (const char* own : {"region", "cluster.id", "controller.quorum.bootstrap.servers"}) rest.erase(own);
+    for (const char* own :
+         {"region", "cluster.id", "controller.quorum.bootstrap.servers", "tributary.link.central"})
+      rest.erase(own);
     if (file.stem() == "central") continue;
     if (first.empty()) first = rest;
     EXPECT_EQ(rest, first) << file;

@@ -3,6 +3,8 @@
 #include "test_cluster.h"
 #include "tributary/config/archive_store.h"
 #include "tributary/control/config_requests.h"
+#include "tributary/wire/own_tags.h"
+#include "tributary/wire/setting_checksum.h"
 
 namespace tributary::control {
 namespace {
@@ -243,19 +245,24 @@ TEST_F(AlterConfigs, ClusterDefault_TakesClusterWideSettingsOnly) {
   EXPECT_EQ(alter(request(kBroker, "", {{"tributary.link.x", kSet, "anything"}})), ErrorCode::kNone);
 }
 
-TEST_F(AlterConfigs, Failback_StartsOnlyWhileItsOwnBlockLasts) {
+TEST_F(AlterConfigs, ChangeWithACondition_TakesEffectWhollyOrNotAtAll) {
+  const std::string order = "eu@1", checksum = wire::checksum_of_setting(&order);
   const auto start = [&] {
-    return alter(request(kBroker, "",
-                         {{"tributary.mirror.t", kSet, R"({"state":"returning","block":"eu@1"})"},
-                          {"tributary.failback.t", kDelete, std::nullopt}}));
+    auto both =
+        request(kBroker, "",
+                {{"tributary.mirror.t", kSet, "returning"}, {"tributary.failback.t", kDelete, std::nullopt}});
+    both.resources[0].configs[0].unknown_tags.add(wire::kOnlyIfTag, as_bytes("unset"));
+    both.resources[0].configs[1].unknown_tags.add(wire::kOnlyIfTag, as_bytes(checksum));
+    return alter(both);
   };
-  EXPECT_EQ(start(), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(start(), ErrorCode::kInvalidUpdateVersion);
   ASSERT_EQ(alter(request(kBroker, "", {{"tributary.failback.t", kSet, "eu@2"}})), ErrorCode::kNone);
-  EXPECT_EQ(start(), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(start(), ErrorCode::kInvalidUpdateVersion);
   EXPECT_EQ(configs(ResourceType::kBroker, ""), (ConfigMap{{"tributary.failback.t", "eu@2"}}));
-  ASSERT_EQ(alter(request(kBroker, "", {{"tributary.failback.t", kSet, "eu@1"}})), ErrorCode::kNone);
+  ASSERT_EQ(alter(request(kBroker, "", {{"tributary.failback.t", kSet, order}})), ErrorCode::kNone);
   EXPECT_EQ(start(), ErrorCode::kNone);
-  EXPECT_FALSE(configs(ResourceType::kBroker, "").contains("tributary.failback.t"));
+  EXPECT_EQ(configs(ResourceType::kBroker, ""), (ConfigMap{{"tributary.mirror.t", "returning"}}));
+  EXPECT_EQ(start(), ErrorCode::kNone) << "a request may be repeated";
 }
 
 TEST_F(AlterConfigs, ValueThatWouldNotLetTheBrokerStart_IsRefused) {

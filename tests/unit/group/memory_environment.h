@@ -57,6 +57,12 @@ class MemoryEnvironment : public Environment {
   void for_each_topic(const std::function<void(std::string_view)>& visit) const override;
   GroupSettings settings(GroupType, std::string_view) const override { return group_settings; }
   Revisions revisions() const override { return {revision, revision}; }
+  std::optional<PartitionCut> cut_of(std::string_view topic, int32_t partition) const override {
+    const auto found = cuts.find(TopicPartitionView{topic, partition});
+    return found == cuts.end() ? std::nullopt : std::optional(found->second);
+  }
+  TimestampMs failed_back_ms(std::string_view) const override { return 0; }
+  std::map<TopicPartition, PartitionCut, TopicPartitionLess> cuts;
   void ask_share_coordinator(share::Command command, share::Done done) override {
     commands.emplace_back(std::move(command), std::move(done));
   }

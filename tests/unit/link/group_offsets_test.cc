@@ -37,9 +37,25 @@ class GroupOffsetsTest : public testing::Test {
   void known(Offset there, Offset here, bool settled = true) {
     offsets_.remember(translated(take({at(0, there)}).at(0), here, settled));
   }
+  bool is_due(const GroupOffset& offset, Offset committed, bool is_copied = false) const {
+    Committed::One present = at(0, committed);
+    present.is_copied = is_copied;
+    return offsets_.is_due(offset, committed < 0 ? nullptr : &present);
+  }
 
   GroupOffsets offsets_;
 };
+
+TEST_F(GroupOffsetsTest, LinkThatNamesNoGroups_ChangesOnlyWhatALinkHasCommitted) {
+  offsets_ = GroupOffsets(false);
+  offsets_.follow(std::vector{Feed{0, "bids", test_id(1), 0, NodeId{7}, LeaderEpoch{1}, test_id(50), 0}});
+  const GroupOffset offset = translated(take({at(0, 5)}).at(0), 5);
+  EXPECT_TRUE(is_due(offset, -1));
+  for (const Offset committed : {4, 6}) {
+    EXPECT_FALSE(is_due(offset, committed));
+    EXPECT_TRUE(is_due(offset, committed, true));
+  }
+}
 
 TEST_F(GroupOffsetsTest, SourcesOfOnePartition_GoOnWhereTheFirstOfThemHasTo) {
   const auto taken = take({at(1, 20), at(0, 10), at(2, 30), {"g", "others", 0, 40, ""}});
@@ -75,19 +91,19 @@ TEST_F(GroupOffsetsTest, MovedThereAndNotHere_IsSettledWithoutACommit) {
 
 TEST_F(GroupOffsetsTest, NewGroup_OnlyGoesForwards) {
   const GroupOffset offset = translated(take({at(0, 10)}).at(0), 5);
-  EXPECT_TRUE(offsets_.is_due(offset, -1));
-  EXPECT_TRUE(offsets_.is_due(offset, 4));
-  EXPECT_FALSE(offsets_.is_due(offset, 5));
-  EXPECT_FALSE(offsets_.is_due(offset, 6));
+  EXPECT_TRUE(is_due(offset, -1));
+  EXPECT_TRUE(is_due(offset, 4));
+  EXPECT_FALSE(is_due(offset, 5));
+  EXPECT_FALSE(is_due(offset, 6));
 }
 
 TEST_F(GroupOffsetsTest, GoesBackWithItsSource_UnlessItWasMovedHere) {
   known(10, 5);
   const GroupOffset back = translated(take({at(0, 8)}).at(0), 3);
-  EXPECT_TRUE(offsets_.is_due(back, 5));
-  EXPECT_FALSE(offsets_.is_due(back, 7)) << "a consumer here went on";
+  EXPECT_TRUE(is_due(back, 5));
+  EXPECT_FALSE(is_due(back, 7)) << "a consumer here went on";
   const GroupOffset on = translated(take({at(0, 12)}).at(0), 3);
-  EXPECT_FALSE(offsets_.is_due(on, 5)) << "its source went forwards";
+  EXPECT_FALSE(is_due(on, 5)) << "its source went forwards";
 }
 
 TEST_F(GroupOffsetsTest, GroupThatHasGone_IsForgotten) {
@@ -111,8 +127,8 @@ TEST_F(GroupOffsetsTest, StartOffsetOfAShareGroup_IsNotRefreshed) {
   EXPECT_THAT(starts.refused, SizeIs(1));
   offsets_.begin_round(true);
   const GroupOffset offset = translated(offsets_.take(starts).at(0), 10);
-  EXPECT_TRUE(offsets_.is_due(offset, 9));
-  EXPECT_FALSE(offsets_.is_due(offset, 10));
+  EXPECT_TRUE(is_due(offset, 9));
+  EXPECT_FALSE(is_due(offset, 10));
 }
 
 TEST(CommittedTest, AnswersOfAllVersions_SayTheSame) {

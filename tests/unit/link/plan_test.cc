@@ -386,6 +386,7 @@ TEST_F(PlanTest, TopicThatTheSourceHasMadeItsOwn_CanGoBack) {
   wanted.state = MirrorTopicState::kReturning;
   wanted.ends = {3, 4};
   wanted.ancestors = {{"centre", "t", test_id(50), {3, 4}}};
+  wanted.generation = 1;
   ASSERT_TRUE(offer_for(copied));
   EXPECT_EQ(*offer_for(copied), wanted);
   copied.topic_id = test_id(51);

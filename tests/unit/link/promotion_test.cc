@@ -66,15 +66,6 @@ TEST_F(PromotionTest, WhereTheCopyEnded_IsWrittenDownBeforeAnythingElse) {
   EXPECT_TRUE(next_steps(view(), {}, {{{"t", 0}, 6}, {{"t", 1}, 8}}).empty());
 }
 
-TEST_F(PromotionTest, Returned_IsAMirrorOnceAllLeadersHaveCut) {
-  set(State::kReturning, {5, 7});
-  EXPECT_EQ(next({{"t", 0, "returned"}, {"t", 1, "returning"}}), std::nullopt);
-  const auto steps = next_steps(view(), {{"t", 0, "returned"}, {"t", 1, "returned"}});
-  ASSERT_TRUE(steps.contains("t"));
-  EXPECT_EQ(steps.at("t").state, State::kMirror);
-  EXPECT_THAT(steps.at("t").ends, IsEmpty());
-}
-
 TEST_F(PromotionTest, OnlyWhoSpeaksForTheLink_TakesSteps) {
   set(State::kPromoting);
   EXPECT_THAT(leaders_to_ask(view(false)), IsEmpty());

@@ -118,6 +118,7 @@ members() {
   refuse "$(</tmp/error)" "The brokers are not complete after $PATIENCE s. See: kubectl describe pods -l app.kubernetes.io/instance=$RELEASE"
 }
 
-health() { tributary cluster health --wait "$((PATIENCE > SECONDS ? PATIENCE - SECONDS : 1))s"; }
+# A link or an archive that needs an operator must not fail the change that may repair it.
+health() { tributary cluster health --brokers-only --wait "$((PATIENCE > SECONDS ? PATIENCE - SECONDS : 1))s"; }
 
 for check; do "$check"; done

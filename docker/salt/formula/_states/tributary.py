@@ -123,6 +123,6 @@ def running(name: str) -> Result:
 
 
 def healthy(name: str) -> Result:
-    """The whole cluster is healthy."""
+    """All brokers are healthy. A link or an archive that needs an operator does not hold up the next restart."""
     wait = f"{__salt__['tributary.settings']()['wait_seconds']}s"
-    return _outcome(name, lambda: __salt__["tributary.run"]("cluster", "health", "--wait", wait))
+    return _outcome(name, lambda: __salt__["tributary.run"]("cluster", "health", "--brokers-only", "--wait", wait))

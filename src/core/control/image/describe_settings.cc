@@ -168,7 +168,8 @@ SettingKind kind_of_setting(std::string_view name) {
       {"tributary.link-copy.", SettingKind::kState}, {"tributary.mirror.", SettingKind::kOfTopic},
       {"tributary.gather.", SettingKind::kOfTopic},  {"tributary.hold.", SettingKind::kOwn},
       {"tributary.recovery.", SettingKind::kOwn},    {"tributary.audit.", SettingKind::kOwn},
-      {"tributary.failback.", SettingKind::kOwn}};
+      {"tributary.failback.", SettingKind::kOwn},    {"tributary.cut.", SettingKind::kOwn},
+      {"tributary.standby.", SettingKind::kOwn}};
   for (const auto& [prefix, kind] : kPrefixes)
     if (name.starts_with(prefix)) return kind;
   const config::Setting* setting = config::find_setting(name);

@@ -19,6 +19,7 @@
 #include "tributary/control/topic_names.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
+#include "tributary/wire/setting_checksum.h"
 
 namespace tributary::control {
 namespace {
@@ -191,7 +192,6 @@ class ConfigAlterer {
     if (type == ResourceType::kBroker) {
       if (brokers_ == Brokers::kOnlyThisOne) TRIBUTARY_TRY_API(check_with_files(next, touched, values_));
       TRIBUTARY_TRY_API(check_min_insync(name, present, next, touched));
-      if (name.empty()) TRIBUTARY_TRY_API(check_write_blocks(present, next, touched));
       if (name.empty()) records_.append(epochs_after_failback(image_, present, next));
     }
     for (const auto& [key, value] : next) {
@@ -361,6 +361,27 @@ Checked<void> alter(ConfigAlterer& alterer, const wire::AlterConfigsRequest::Alt
                         std::move(next), touched, resource.unknown_tags);
 }
 
+// Only the controller checks these, because a broker's image can be behind that of the request's sender.
+Checked<void> check_conditions(const Image& image,
+                               const wire::IncrementalAlterConfigsRequest::AlterConfigsResource& resource) {
+  const ConfigMap* present = image.find_config(ResourceType{resource.resource_type}, resource.resource_name);
+  std::string_view overtaken;
+  bool is_repeated = true;
+  for (const auto& config : resource.configs) {
+    const auto condition = wire::find_own_tag(config.unknown_tags, wire::kOnlyIfTag);
+    if (!condition) continue;
+    const std::string* value = find_value(present, config.name);
+    if (as_text(*condition) != wire::checksum_of_setting(value)) overtaken = config.name;
+    is_repeated &= value == nullptr ? !config.value : config.value == *value;
+  }
+  if (overtaken.empty() || is_repeated) return {};
+  return refuse(ErrorCode::kInvalidUpdateVersion,
+                fmt::format("{} has changed since it was read.", overtaken));
+}
+Checked<void> check_conditions(const Image&, const wire::AlterConfigsRequest::AlterConfigsResource&) {
+  return {};
+}
+
 template <typename Response, typename Request>
 Planned<Response> plan(const OperationContext& context, const Request& request) {
   ConfigAlterer alterer(context.image, context.values, context.node,
@@ -374,7 +395,8 @@ Planned<Response> plan(const OperationContext& context, const Request& request) 
     set_success(result);
     auto done = twice.contains({resource.resource_type, resource.resource_name})
                     ? refuse(ErrorCode::kInvalidRequest, "Each resource must appear at most once.")
-                    : alter(alterer, resource);
+                    : check_conditions(context.image, resource);
+    if (done) done = alter(alterer, resource);
     if (!done) set_fault(result, std::move(done).error(), context.arena);
     planned.response.responses.push_back(std::move(result));
   }

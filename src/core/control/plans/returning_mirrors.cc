@@ -10,7 +10,6 @@ namespace tributary::control {
 namespace {
 
 constexpr std::string_view kMirrorSetting = "tributary.mirror.";
-constexpr std::string_view kBlockSetting = "tributary.failback.";
 
 bool is_returning(const std::string& mirror) {
   const nlohmann::json record = read_json(mirror);
@@ -42,22 +41,6 @@ RecordList epochs_after_failback(const Image& image, const ConfigMap& present, c
       raise_epochs(*topic, record_versions(metadata_version(image)).partition, records);
   }
   return records;
-}
-
-Checked<void> check_write_blocks(const ConfigMap& present, const ConfigMap& next,
-                                 const SettingNames& touched) {
-  for (const std::string_view name : touched) {
-    if (!name.starts_with(kBlockSetting)) continue;
-    const std::string topic(name.substr(kBlockSetting.size())), key = std::string(kMirrorSetting) + topic;
-    const std::string* mirror = touched.contains(key) ? find_value(&next, key) : nullptr;
-    const nlohmann::json record = mirror != nullptr ? read_json(*mirror) : nlohmann::json();
-    if (!record.contains("block")) continue;
-    const std::string* block = find_value(&present, name);
-    if (block == nullptr || record["block"] != *block)
-      return refuse(wire::ErrorCode::kInvalidRequest,
-                    "The failback of " + topic + " no longer blocks writes, so its count may be too low");
-  }
-  return {};
 }
 
 }  // namespace tributary::control

@@ -11,8 +11,4 @@ namespace tributary::control {
 // topics whose failback ends with this change.
 RecordList epochs_after_failback(const Image& image, const ConfigMap& present, const ConfigMap& next);
 
-// Refuses to start a failback whose block of writes has ended meanwhile (link/write_block.h).
-Checked<void> check_write_blocks(const ConfigMap& present, const ConfigMap& next,
-                                 const SettingNames& touched);
-
 }  // namespace tributary::control

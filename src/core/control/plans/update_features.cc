@@ -234,6 +234,15 @@ std::vector<int32_t> outdated_peers(const Image& image, NodeId self) {
   return outdated;
 }
 
+std::optional<NodeId> broker_below(const Image& image, int16_t level) {
+  const auto is_enough = [level](const FeatureRange& feature) {
+    return feature.name == kTributaryFeature && feature.max_level >= level;
+  };
+  for (const auto& [id, broker] : image.brokers())
+    if (!broker->fenced && std::ranges::none_of(broker->features, is_enough)) return id;
+  return std::nullopt;
+}
+
 std::vector<SupportedFeature> registered_features(bool has_authorizer) {
   std::vector<SupportedFeature> features(std::begin(kSupported), std::end(kSupported));
   if (has_authorizer) features.push_back(kAuthorizerFeature);

@@ -31,7 +31,8 @@ void remove_for_good(Exchange& exchange, const std::vector<VersionPtr>& doomed) 
   for (const VersionPtr& version : doomed) {
     const int32_t range = (version->id - 1) / kIdsInRange;
     const auto [highest, noted_in] = exchange.store.highest_id(range);
-    if (ranges.insert(range).second) exchange.append({highest_id_record(highest, noted_in)});
+    if (range != kSharedIdRange && ranges.insert(range).second)
+      exchange.append({highest_id_record(highest, noted_in)});
     exchange.append(exchange.store.tombstones({Key::Kind::kSchema, subject, version->number}));
   }
   if (exchange.store.versions(subject).size() > doomed.size()) return;

@@ -183,7 +183,7 @@ Answer<Json> get_by_name(Exchange& exchange) {
   if (!parse_guid(exchange.names.front()))
     json.update({{"subject", version->subject}, {"version", version->number}});
   if (exchange.flag("fetchMaxId"))
-    json["maxId"] = exchange.store.highest_id((version->id - 1) / kIdsInRange).id;
+    json["maxId"] = std::max(version->id, exchange.store.highest_id((version->id - 1) / kIdsInRange).id);
   return json;
 }
 

@@ -25,15 +25,21 @@ Answer<void> check_name(const std::string& subject) {
   return {};
 }
 
+constexpr uint32_t kSharedStarts = 36'000'000;  // it leaves ten million ids for later
+
 // A restored topic may lack the last ids that were given, and other clusters may have records with them. So
 // does an empty topic after the loss of a region. Then the ids go on at a distance that depends on the topic.
 Answer<int32_t> next_id(Exchange& exchange) {
   const int64_t range = exchange.site.id_range;
   const auto [highest, noted_in] = exchange.store.highest_id(exchange.site.id_range);
   int64_t id = std::max<int64_t>(highest, range * kIdsInRange) + 1;
+  const bool is_shared = range == kSharedIdRange;
+  if (is_shared && noted_in.empty()) id += crc32c(as_bytes(exchange.site.cluster_id)) % kSharedStarts;
   if (noted_in != exchange.topic_id && (range > 0 || !noted_in.empty()))
     id += kLeastSkippedIds + crc32c(as_bytes(exchange.topic_id)) % (kMostSkippedIds - kLeastSkippedIds);
-  if (id > (range + 1) * kIdsInRange)
+  while (is_shared && id <= INT32_MAX && !exchange.store.in_each_context(static_cast<int32_t>(id)).empty())
+    ++id;
+  if (id > std::min<int64_t>((range + 1) * kIdsInRange, INT32_MAX))
     return refuse(kNotPermitted,
                   "The ids of range {} are used up; set schema.registry.id.range to a free one", range);
   exchange.append({highest_id_record(static_cast<int32_t>(id), exchange.topic_id)});
@@ -87,8 +93,10 @@ Answer<void> import_version(Exchange& exchange, const Candidate& candidate, Vers
       taken && taken->id != version.id)
     return refuse(kNotPermitted, "Version {} of the subject has another schema, with the id {}",
                   taken->number, taken->id);
-  const auto [highest, noted_in] = exchange.store.highest_id((version.id - 1) / kIdsInRange);
-  if (version.id > highest) exchange.append({highest_id_record(version.id, noted_in)});
+  const int32_t range = (version.id - 1) / kIdsInRange;
+  const auto [highest, noted_in] = exchange.store.highest_id(range);
+  if (version.id > highest && range != kSharedIdRange)
+    exchange.append({highest_id_record(version.id, noted_in)});
   return {};
 }
 

@@ -159,8 +159,8 @@ void Store::index(const VersionPtr& version) {
 }
 
 void Store::note_id(const VersionPtr& version) {
-  int32_t& highest = highest_ids_[(version->id - 1) / kIdsInRange].id;
-  highest = std::max(highest, version->id);
+  if (const int32_t range = (version->id - 1) / kIdsInRange; range != kSharedIdRange)
+    highest_ids_[range].id = std::max(highest_ids_[range].id, version->id);
   if (links_.empty()) return;
   const auto is_main_context = [](const Version& one) {
     return linked_subject(one.link, split_subject(one.subject).name) == one.subject;

@@ -16,8 +16,11 @@ void add_cluster_commands(CLI::App& program, Session& session) {
   CLI::App& health = *cluster.add_subcommand("health",
                                              "Check that clients can read and write, replicas are in sync, "
                                              "controllers work and disks have free space");
+  auto& check = bind(health, session, cluster_health, print_health);
+  health.add_flag("--brokers-only", check.brokers_only,
+                  "Only warn about problems of links and the archive, as during a rolling restart");
   health
-      .add_option("-w,--wait", bind(health, session, cluster_health, print_health).wait,
+      .add_option("-w,--wait", check.wait,
                   "Wait up to this long for the cluster to become healthy, such as 30s or 5m")
       ->type_name("DURATION");
   CLI::App& feature =

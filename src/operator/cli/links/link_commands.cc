@@ -37,6 +37,17 @@ Status run_replay(Session& session, const ReplayOptions& options) {
   return options.wait ? await_replay(session, std::move(*plan)) : Status{};
 }
 
+Status run_failback(Session& session, const LinkFailbackOptions& options) {
+  if (options.handover) {
+    TRIBUTARY_ASSIGN(const auto changes, link_hand_over(session, options));
+    if (changes) show_result(session, *changes, options, print_link_changes<LinkFailbackOptions>);
+    return {};
+  }
+  TRIBUTARY_ASSIGN(const auto cuts, link_failback(session, options));
+  if (cuts) show_result(session, *cuts, options, print_failback);
+  return {};
+}
+
 void add_link_dry_run(CLI::App& command, bool& dry_run) {
   command.add_flag("-d,--dry,--dry-run", dry_run, "Only show what would happen; change nothing");
 }
@@ -76,18 +87,51 @@ void add_definition(CLI::App& command, LinkFileOptions& options) {
   command.add_option("--start", options.start, "Where to start in a new source topic; default: earliest")
       ->type_name("earliest|latest|TIME");
   add_list(command, "-g,--group", options.groups, "REGEX",
-           "Consumer groups whose committed offsets are copied");
+           "Consumer groups whose committed offsets are copied; default: all, for mirrors");
   command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only check the definition; change nothing");
 }
 
-void add_change(CLI::App& link, Session& session, const std::string& verb, const std::string& description,
-                Result<std::optional<LinkChanges>> (*run)(ops::Session&, const LinkTopicsOptions&)) {
+std::pair<CLI::App&, LinkTopicsOptions&> add_change(
+    CLI::App& link, Session& session, const std::string& verb, const std::string& description,
+    Result<std::optional<LinkChanges>> (*run)(ops::Session&, const LinkTopicsOptions&)) {
   CLI::App& command = *link.add_subcommand(verb, description);
   LinkTopicsOptions& options = bind(command, session, run, print_link_changes<LinkTopicsOptions>);
   add_name(command, options.name);
   add_list(command, "-t,--topic", options.topics, "TOPIC",
            "Only this topic, by its name in this cluster; default: all topics of the link");
   add_link_dry_run(command, options.dry_run);
+  return {command, options};
+}
+
+void add_failover_commands(CLI::App& link, Session& session) {
+  const auto [promote, promotion] =
+      add_change(link, session, "promote", "Make mirrors writable once they have caught up with the source",
+                 link_promote);
+  promote.add_flag("--handover", promotion.handover,
+                   "Wait until 'link failback --handover' in the source cluster has ended its writes");
+  const auto [over, failover] =
+      add_change(link, session, "failover",
+                 "Make mirrors writable immediately, without waiting for the source", link_failover);
+  over.add_flag(
+      "--replace", failover.replaces,
+      "Make the original topics refuse writes when their cluster returns; it needs a link from this one");
+  CLI::App& back = *link.add_subcommand(
+      "failback", "Turn this cluster's original topics into mirrors of their promoted copies");
+  LinkFailbackOptions& failback = bind(back, session, run_failback);
+  failback.waits = true;
+  add_name(back, failback.name);
+  add_list(back, "-t,--topic", failback.topics, "TOPIC",
+           "Only this topic, by its name in this cluster; default: all topics of the link");
+  back.add_flag("-d,--dry,--dry-run", failback.dry_run,
+                "Only show which records would be moved to a side topic");
+  back.add_flag("--force", failback.force, "Abort open transactions instead of waiting for them");
+  back.add_flag("--lossless", failback.lossless,
+                "Change nothing if this cluster has open transactions, or records that the other one lacks");
+  back.add_flag("--take-back", failback.takes_back,
+                "Afterward, wait for a hand-over, as with 'link promote --handover'");
+  back.add_flag(
+      "--handover", failback.handover,
+      "Hand the topics over to their mirrors, together with 'link promote --handover' in the other cluster");
 }
 
 }  // namespace
@@ -106,23 +150,7 @@ void add_link_commands(CLI::App& program, Session& session) {
   add_definition(alter, bind(alter, session, define_link<link_alter>));
   add_change(link, session, "pause", "Pause copying until 'link resume'", link_pause);
   add_change(link, session, "resume", "Resume a paused link or topic", link_resume);
-  add_change(link, session, "promote", "Make mirrors writable once they have caught up with the source",
-             link_promote);
-  add_change(link, session, "failover", "Make mirrors writable immediately, without waiting for the source",
-             link_failover);
-  CLI::App& back = *link.add_subcommand(
-      "failback", "Turn this cluster's original topics into mirrors of their promoted copies");
-  LinkFailbackOptions& failback = bind(back, session, link_failback, print_failback);
-  add_name(back, failback.name);
-  add_list(back, "-t,--topic", failback.topics, "TOPIC",
-           "Only this topic, by its name in this cluster; default: all topics of the link");
-  back.add_flag("-d,--dry,--dry-run", failback.dry_run,
-                "Only show which records would be removed from this cluster");
-  back.add_flag("--force", failback.force,
-                "Continue although records may have been trimmed from the promoted copy, open "
-                "transactions cannot be aborted, writes cannot be blocked, or groups may skip records");
-  back.add_flag("--lossless", failback.lossless,
-                "Change nothing if this cluster has open transactions, or records that the other one lacks");
+  add_failover_commands(link, session);
   CLI::App& again = *link.add_subcommand(
       "rewind", "Copy source records again from an earlier position (aggregation flows only)");
   LinkRewindOptions& rewind = bind(again, session, link_rewind, print_rewind);

@@ -36,6 +36,16 @@ void print_link_topics(Output& out, std::string_view title, const std::vector<Li
   out.print(table);
 }
 
+void print_link_failbacks(Output& out, const LinkStatus& link) {
+  if (link.failbacks.empty()) return;
+  out.section("FAILBACKS");
+  Table table({"TOPIC", "STEP", "SAVED-IN", "OLDER-RECORDS-IN", "WAITS-FOR"});
+  for (const reports::LinkFailback& one : link.failbacks)
+    table.add(
+        {one.topic, one.step, cell_of(one.saved_topic), cell_of(one.kept_topic), cell_of(one.waits_for)});
+  out.print(table);
+}
+
 }  // namespace
 
 void print_links(Output& out, const LinkList& list, const LinkListOptions&) {
@@ -58,6 +68,7 @@ void print_link(Output& out, const LinkStatus& link, const LinkDescribeOptions&)
                       {"DEFINITION", json_text(link.definition)}}));
   print_link_partitions(out, link);
   print_link_topics(out, "TOPICS THAT ARE NOT COPIED, OR NOT IN FULL", link.topics);
+  print_link_failbacks(out, link);
   print_link_topics(out, "NOTES", link.notes);
 }
 
@@ -72,10 +83,13 @@ void print_link_outcomes(Output& out, const LinkChanges& changes, bool dry_run) 
 }
 
 void print_failback(Output& out, const std::vector<FailbackCut>& cuts, const LinkFailbackOptions&) {
-  Table table({"TOPIC", "PARTITION", "COMMON-END", "END", "CUT-OFFSETS", "CUT-RECORDS"});
+  Table table(
+      {"TOPIC", "PARTITION", "COMMON-END", "END", "CUT-OFFSETS", "CUT-RECORDS", "SAVED-RECORDS", "SAVED-IN"});
   for (const FailbackCut& cut : cuts) {
-    table.add({cut.topic, std::to_string(cut.partition), std::to_string(cut.common), std::to_string(cut.end),
-               std::to_string(cut.end - cut.common), cell_of(cut.records)});
+    const link::Tail& tail = cut.tail;
+    table.add({cut.topic, std::to_string(tail.partition), std::to_string(tail.common),
+               std::to_string(tail.end), std::to_string(tail.end - tail.common), std::to_string(tail.records),
+               std::to_string(tail.saved_records()), cell_of(cut.saved_topic)});
   }
   print_rows(out, table);
 }

@@ -1,4 +1,5 @@
 #include "common/commands.h"
+#include "platform/platform_failover.h"
 #include "platform/platform_recover.h"
 #include "platform/platform_verbs.h"
 
@@ -38,6 +39,32 @@ void add_platform_recover(CLI::App& platform, Session& session) {
       ->type_name("ID");
   command.add_flag("-d,--dry,--dry-run", options.dry_run,
                    "Only show what would be restored, and what is lost");
+}
+
+void add_region_options(CLI::App& command, PlatformMoveOptions& options) {
+  add_platform_options(command, options, "Authenticate as admin with the secrets in this directory");
+  command.add_option("region", options.region, "The cluster whose topics are mirrored")
+      ->type_name("REGION")
+      ->required();
+  command
+      .add_option("--central", options.central, "The cluster with the mirrors; required if several have some")
+      ->type_name("NAME");
+  command.add_flag("-d,--dry,--dry-run", options.dry_run, "Only show what would happen; change nothing");
+}
+
+void add_platform_failover(CLI::App& platform, Session& session) {
+  CLI::App& over = *platform.add_subcommand(
+      "failover", "Let the central cluster take over the mirrored topics of a region");
+  auto& failover = bind(over, session, platform_failover);
+  add_region_options(over, failover);
+  over.add_flag("--handover", failover.handover,
+                "The region is running: end its writes, and copy all its records first");
+  CLI::App& back = *platform.add_subcommand(
+      "failback", "Return the topics to their region, and save the records that only it had");
+  auto& failback = bind(back, session, platform_failback);
+  add_region_options(back, failback);
+  back.add_flag("--force", failback.force,
+                "Abort the region's open transactions instead of waiting for them");
 }
 
 void add_platform_leftovers(CLI::App& platform, Session& session) {
@@ -99,6 +126,7 @@ void add_platform_commands(CLI::App& program, Session& session) {
   add_platform_render(platform, session);
   add_platform_secrets(platform, session);
   add_platform_apply(platform, session);
+  add_platform_failover(platform, session);
   add_platform_recover(platform, session);
   add_platform_leftovers(platform, session);
   add_platform_status(platform, session);

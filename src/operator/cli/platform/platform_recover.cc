@@ -15,7 +15,7 @@ namespace tributary::cli {
 namespace {
 
 bool copies_from(const platform::Cluster& target, const platform::Cluster& source) {
-  return std::ranges::count(target.links, source.name, &platform::Declaration::name) > 0;
+  return target.copies_from.contains(source.name);
 }
 
 std::string later_copies_cell(const RecoveredPartition& partition) {

@@ -75,7 +75,7 @@ Result<std::vector<audit::Place>> read_places(Session& session, const PlatformOp
     TRIBUTARY_TRY(own.open());
     audit::Place& place =
         places.emplace_back(audit::Place{cluster.name, cluster.id, own.cluster().options(), {}});
-    for (const platform::Declaration& link : cluster.links) place.links[link.name];
+    for (const std::string& source : cluster.copies_from) place.links[source];
     for (platform::ExpectedLink& link : platform::expected_of(description, cluster).links) {
       if (!link.has_variables) place.described.emplace(link.definition.name, link.definition);
     }

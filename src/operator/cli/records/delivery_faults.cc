@@ -4,7 +4,7 @@
 
 #include "tributary/base/parse_number.h"
 #include "tributary/client/kafka_error.h"
-#include "tributary/link/write_block.h"
+#include "tributary/link/failback.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/health.h"
 #include "tributary/ops/links.h"
@@ -64,9 +64,11 @@ Result<std::string> DeliveryFaults::find_obstacle(std::string topic, int32_t par
     TRIBUTARY_ASSIGN(std::string fault, find_disk_fault(info.leader, topic, info.index));
     if (!fault.empty()) return fault;
   }
-  const std::string block = link::write_block_key(topic);
+  const std::string block = link::failback_key(topic);
   auto settings = read_config_values(cluster_, {ConfigResource::Type::kBroker, ""}, {block});
   if (!settings || (*settings)[block].empty()) return std::string();
+  if (const auto order = link::parse_failback_order((*settings)[block]); order && !order->blocks_writes())
+    return std::string();
   return std::string("a failback blocks writes to the topic; see 'tributary cluster health'");
 }
 

@@ -86,10 +86,12 @@ std::string awaited(const Result<Health>& health) {
 }
 
 // Checks again until all is well. Brokers that start or stop meanwhile may be out of reach.
-Result<Health> wait_for_health(Session& session, std::chrono::milliseconds at_most) {
+Result<Health> wait_for_health(Session& session, std::chrono::milliseconds at_most, bool brokers_only) {
   const Deadline end = std::chrono::steady_clock::now() + at_most;
   for (WaitNotes notes(session.report);;) {
     auto health = check(session);
+    for (Problem& problem : health&& brokers_only ? std::span(health->problems) : std::span<Problem>())
+      if (problem.severity == Severity::kAttention) problem.severity = Severity::kWarning;
     if (is_healthy(health) || (!health && is_final(health.error())) || !Cluster::pause(end)) return health;
     notes.say("waiting: " + awaited(health));
   }
@@ -166,7 +168,7 @@ Result<HealthCheck> cluster_health(Session& session, const ClusterHealthOptions&
   if (!options.wait.empty()) {
     TRIBUTARY_ASSIGN(wait, parse_duration(options.wait));
   }
-  const auto health = wait_for_health(session, wait);
+  const auto health = wait_for_health(session, wait, options.brokers_only);
   if (!health) return tl::unexpected(health.error());
   session.report.begin_footnotes();
   for (const auto& [broker, reason] : health->silent_brokers)

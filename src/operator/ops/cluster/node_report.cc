@@ -18,7 +18,9 @@ void add_health_entry(int32_t node, std::string_view text, NodeReport& report) {
   if (entry.quorum_size) report.quorum_size = entry.quorum_size;
   if (entry.clock_ms >= 0) report.clock_ms = entry.clock_ms;
   report.metadata_offset = std::max(report.metadata_offset, entry.metadata_offset);
-  const Severity severity = entry.severity == "warning" ? Severity::kWarning : Severity::kUnhealthy;
+  const Severity severity = entry.severity == "warning" ? Severity::kWarning
+                            : entry.allows_restarts     ? Severity::kAttention
+                                                        : Severity::kUnhealthy;
   if (!entry.kind.empty()) report.problems.push_back({node, entry.kind, severity, entry.text, entry.subject});
 }
 

@@ -19,7 +19,7 @@ bool is_about_the_future(const Problem& problem) {
 
 std::set<int32_t> reliable_brokers(const Survey& survey, int32_t node) {
   const auto holds_up = [](const Problem& problem) {
-    return problem.is_unhealthy() && !is_about_the_future(problem);
+    return problem.severity == Severity::kUnhealthy && !is_about_the_future(problem);
   };
   std::set<int32_t> reliable;
   for (const RegisteredBroker& broker : survey.brokers) {

@@ -55,7 +55,7 @@ constexpr NeededRights kNeededRights[] = {
     {"quorum", "", "", "ALTER"},
     {"link list", "", "", "DESCRIBE_CONFIGS"},
     {"link describe", "", "", "DESCRIBE_CONFIGS"},
-    {"link failback", "DESCRIBE on __transaction_state and READ", "READ", kToOperate, "WRITE"},
+    {"link failback", "READ", "", kToOperate, "WRITE"},
     {"link", "READ and DESCRIBE_CONFIGS", "", kToOperate},
     {"replay", "READ and DESCRIBE_CONFIGS", "", kToOperate},
     {"archive", kToReport, "", "DESCRIBE_CONFIGS"},

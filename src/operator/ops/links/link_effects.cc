@@ -145,8 +145,8 @@ void note_uncopied_groups(Session& session, const LinkStatus& link, const std::v
   Session side;
   side.open(session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(10)).options());
   if (!definition->groups.empty()) note_occupied_groups(session, side, *definition, topics);
-  const auto groups =
-      groups_reading(side, topics, *NamePatterns::compile(definition->groups, definition->exclude_groups));
+  const auto groups = groups_reading(
+      side, topics, *NamePatterns::compile(copied_groups(*definition), definition->exclude_groups));
   if (!groups) {
     session.report.warn_last(fmt::format("cannot determine which consumer groups link {} does not copy: {}",
                                          link.name, groups.error().message));
@@ -156,11 +156,6 @@ void note_uncopied_groups(Session& session, const LinkStatus& link, const std::v
         "source, it consumes those records again in this cluster; then add it to the link's groups before "
         "the promotion",
         link.name, groups->size() == 1 ? "" : "s", in_words(*groups)));
-  } else if (definition->groups.empty()) {
-    session.report.warn_last(
-        fmt::format("link {} copies no consumer group offsets; a group that moves to this cluster starts "
-                    "according to its auto.offset.reset",
-                    link.name));
   }
 }
 

@@ -5,13 +5,9 @@
 
 #include "common/wording.h"
 #include "links/diverged_subjects.h"
-#include "links/failback_block.h"
-#include "links/failback_fencing.h"
-#include "links/failback_groups.h"
-#include "links/failback_losses.h"
+#include "links/failback_orders.h"
+#include "links/failback_preview.h"
 #include "links/link_effects.h"
-#include "tributary/link/mirror_topic.h"
-#include "tributary/ops/configs.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/links.h"
 #include "tributary/ops/topics.h"
@@ -46,7 +42,7 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
       return fail(Errc::kNotFound,
                   fmt::format("{} was not copied from this cluster by the source of link {}{}", topic,
                               link.name, doubt_about(link)));
-    if (offer->record.text.empty())
+    if (offer->record.text.empty() || !(offer->reason.empty() || options.settles_doubts))
       return fail(Errc::kInvalidArgument,
                   fmt::format("{} cannot become a mirror again: {}", topic, offer->reason));
     chosen.push_back(*offer);
@@ -63,6 +59,12 @@ Result<std::vector<LinkReturn>> choose(Session& session, const LinkStatus& link,
   report_blocked(session, link);
   return fail(Errc::kNotFound, fmt::format("link {} has no topic that can become a mirror again{}", link.name,
                                            doubt_about(link)));
+}
+
+std::vector<std::string> topics_of(const std::vector<LinkReturn>& returns) {
+  std::vector<std::string> names(returns.size());
+  std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
+  return names;
 }
 
 // Waits until the coordinator has read the source's trims again. Those that it has read before this call
@@ -82,231 +84,88 @@ Result<LinkStatus> find_link_with_trims(Session& session, const std::string& nam
   }
 }
 
-struct Trims {
-  int64_t deleted = 0;  // offsets that this cluster still has
-  int64_t missing = 0;  // offsets after the common end, which the link cannot fetch
-};
-
-Trims count_trims(const LinkReturn& offer, const std::vector<FailbackCut>& cuts) {
-  Trims trims;
-  for (const FailbackCut& cut : cuts) {
-    if (cut.topic != offer.topic || !cut.trimmed_until) continue;
-    trims.deleted += *cut.trimmed_offsets();
-    trims.missing += std::max<Offset>(*cut.trimmed_until - cut.common, 0);
-  }
-  return trims;
+Status check_brokers(const LinkStatus& link) {
+  if (link.no_failbacks == "") return {};
+  return fail(Errc::kUnsupported,
+              link.no_failbacks.value_or(
+                  "the brokers run an earlier version, which cannot save records; upgrade them"));
 }
 
-std::string describe_trims(const std::string& topic, const Trims& trims) {
-  std::string text = fmt::format("the copy of {} was trimmed in the other cluster", topic);
-  if (trims.deleted > 0)
-    text += fmt::format(", so the failback also deletes up to {} from its start",
-                        number_of(trims.deleted, "record"));
-  if (trims.missing > 0)
-    text += fmt::format(
-        ". The trim included up to {} after COMMON-END, which this cluster never had; the mirror fails "
-        "unless its flow has archive: true or lost: gap",
-        number_of(trims.missing, "record"));
-  return text;
-}
-
-struct TrimRisk {
-  std::string loss, remedy;
-};
-
-// A mirror follows the trims of its source, including those that were only meant to free the copy's disks.
-std::optional<TrimRisk> risk_of_trims(const LinkReturn& offer, const std::vector<FailbackCut>& cuts) {
-  if (!offer.trimmed_age_ms)
-    return TrimRisk{
-        fmt::format("cannot determine whether the copy of {} was trimmed in the other cluster; if "
-                    "so, the failback deletes the same records here",
-                    offer.topic),
-        "If that cluster is unreachable or a partition of the copy has no leader, repair that and repeat "
-        "the command. Otherwise, compare the start offsets with 'tributary topic describe' before you use "
-        "--force"};
-  const Trims trims = count_trims(offer, cuts);
-  if (trims.deleted == 0 && trims.missing == 0) return std::nullopt;
-  return TrimRisk{
-      describe_trims(offer.topic, trims),
-      fmt::format("Save this cluster's records with 'tributary replay {} --into TOPIC', and accept "
-                  "the loss with --force",
-                  offer.topic)};
-}
-
-Status check_trims(Session& session, const LinkReturn& offer, const std::vector<FailbackCut>& cuts,
-                   const LinkFailbackOptions& options) {
-  const auto risk = risk_of_trims(offer, cuts);
-  if (!risk) return {};
-  if (options.force || options.dry_run) {
-    session.report.warn_last(options.force ? risk->loss : risk->loss + ". The failback requires --force");
-    return {};
-  }
-  session.report.offer_force();
-  return fail(
-      Errc::kDenied,
-      fmt::format("{}. Nothing was changed. {}{}", risk->loss, risk->remedy,
-                  options.topics.empty() ? ". To fail back only other topics, name them with --topic" : ""));
-}
-
-Result<Offset> offset_in(const OffsetList& list, const PartitionId& id, std::string_view which) {
-  const auto found = list.find(id);
-  if (found != list.end() && found->second.error == wire::ErrorCode::kNone) return found->second.offset;
-  return fail(Errc::kBusy,
-              fmt::format("{} partition {}: the {} offset is unknown", id.first, id.second, which));
-}
-
-std::optional<Offset> trim_of(const LinkReturn& offer, size_t partition) {
-  if (!offer.trimmed || !offer.trimmed_age_ms) return std::nullopt;
-  return partition < offer.trimmed->size() ? (*offer.trimmed)[partition] : 0;
-}
-
-std::vector<std::string> topics_of(const std::vector<LinkReturn>& returns) {
-  std::vector<std::string> names(returns.size());
-  std::ranges::transform(returns, names.begin(), &LinkReturn::topic);
-  return names;
-}
-
-Result<std::vector<FailbackCut>> cuts_of(Session& session, const std::vector<LinkReturn>& returns) {
-  TRIBUTARY_ASSIGN(const Metadata metadata, existing_topics(session.cluster(), topics_of(returns)));
-  TRIBUTARY_ASSIGN(const OffsetList ends, list_offsets(session.cluster(), metadata, kLatest));
-  TRIBUTARY_ASSIGN(const OffsetList stable_ends,
-                   list_offsets(session.cluster(), metadata, kLatest, Isolation::kReadCommitted));
-  TRIBUTARY_ASSIGN(const OffsetList starts, list_offsets(session.cluster(), metadata, kEarliest));
-  std::vector<FailbackCut> cuts;
-  for (const LinkReturn& offer : returns) {
-    const auto common = link::parse_mirror_topic(offer.record.text).value_or(link::MirrorTopic{}).ends;
-    if (common.empty())
-      return fail(Errc::kCorruption, fmt::format("a broker returned a malformed report on {}", offer.topic));
-    const TopicInfo* topic = metadata.find(offer.topic);
-    for (size_t i = 0; i < topic->partitions.size(); ++i) {
-      const PartitionInfo& partition = topic->partitions[i];
-      TRIBUTARY_ASSIGN(const Offset until, offset_in(ends, {offer.topic, partition.index}, "end"));
-      TRIBUTARY_ASSIGN(const Offset start, offset_in(starts, {offer.topic, partition.index}, "start"));
-      cuts.push_back({offer.topic,
-                      partition.index,
-                      partition.leader,
-                      start,
-                      std::min(i < common.size() ? common[i] : 0, until),
-                      until,
-                      {},
-                      trim_of(offer, static_cast<size_t>(partition.index))});
-      TRIBUTARY_ASSIGN(cuts.back().stable,
-                       offset_in(stable_ends, {offer.topic, partition.index}, "last stable"));
-    }
-  }
-  return cuts;
-}
-
-// Reads only the partitions that have grown since the `earlier` count. A failback must remain possible if the
-// records that it deletes are unreadable.
-Status count_all_losses(Session& session, std::vector<FailbackCut>& cuts,
-                        const std::vector<FailbackCut>& earlier, const LinkFailbackOptions& options) {
-  std::map<PartitionId, const FailbackCut*> known;
-  for (const FailbackCut& cut : earlier) known[{cut.topic, cut.partition}] = &cut;
-  for (FailbackCut& cut : cuts) {
-    if (const FailbackCut* before = known[{cut.topic, cut.partition}]; before && before->end == cut.end) {
-      cut.records = before->records;
-      cut.aborted = before->aborted;
-      continue;
-    }
-    const Status counted = count_losses(session, cut);
-    if (counted) continue;
-    if (options.dry_run || options.lossless || counted.error().code == Errc::kCancelled) return counted;
-    session.report.warn_last("cannot determine which records the failback deletes or aborts: " +
-                             counted.error().message);
-    break;
-  }
+// Without its source, the mirror would have nothing to copy.
+Status check_source(Session& session, const LinkStatus& link, const LinkReturn& offer, bool dry_run) {
+  if (!offer.obstacle.empty())
+    return fail(Errc::kDenied,
+                fmt::format("{} cannot become a mirror again: {}", offer.topic, offer.obstacle));
+  if (offer.trimmed_age_ms) return {};
+  const std::string fault = fmt::format(
+      "cannot determine which records the copy of {} has, because the source of link {} is unreachable or a "
+      "partition has no leader",
+      offer.topic, link.name);
+  if (!dry_run) return fail(Errc::kBusy, fault + ". Nothing was changed");
+  session.report.warn_last(fault);
   return {};
 }
 
 Status check_lossless(const std::vector<FailbackCut>& cuts) {
   for (const FailbackCut& cut : cuts) {
-    if (cut.stable < cut.end)
+    const link::Tail& tail = cut.tail;
+    const std::string what = cut.has_open_transaction ? "an open transaction"
+                             : tail.saved_records() > 0
+                                 ? number_of(tail.saved_records(), "record") + " that the other cluster lacks"
+                             : tail.keeps_some() ? "records that the other cluster has trimmed"
+                                                 : "";
+    if (!what.empty())
       return fail(Errc::kDenied,
-                  fmt::format("{}-{} has an open transaction, so --lossless has changed nothing. Stop its "
-                              "producer, and wait until it times out or end it with 'tributary txn abort'",
-                              cut.topic, cut.partition));
-    const int64_t records = cut.records.value() + cut.aborted.value().records;
-    if (records == 0) continue;
-    return fail(
-        Errc::kDenied,
-        fmt::format("{}-{} has {} that the other cluster lacks, so --lossless has changed nothing. In "
-                    "the last step of a failback, complete the failback and the promotion in that cluster "
-                    "first. Otherwise, stop the producers, save the records of all partitions that --dry-run "
-                    "counts, and omit --lossless",
-                    cut.topic, cut.partition, number_of(records, "record")));
+                  fmt::format("{}-{} has {}, so --lossless has changed nothing. Without it, the "
+                              "failback saves such records in another topic",
+                              cut.topic, tail.partition, what));
   }
   return {};
 }
 
-void note_open_transactions(Session& session, const std::vector<FailbackCut>& cuts) {
+// Replaces the preview with what the brokers have done. Topics without a cut are left out.
+void take_cuts(const std::map<std::string, link::Cut>& done, std::vector<FailbackCut>& cuts) {
+  std::erase_if(cuts, [&](const FailbackCut& cut) { return !done.contains(cut.topic); });
+  for (FailbackCut& cut : cuts) {
+    const link::Cut& whole = done.at(cut.topic);
+    const link::Tail* tail = whole.tail_of(cut.tail.partition);
+    cut.tail = tail != nullptr
+                   ? *tail
+                   : link::Tail{cut.tail.partition, cut.tail.start, cut.tail.common, cut.tail.common};
+    cut.knows_trims = true;
+    cut.has_open_transaction = false;
+    cut.saved_topic = cut.tail.saved_records() > 0 ? whole.saved_topic : "";
+    cut.kept_topic = cut.tail.keeps_some() ? whole.kept_topic : "";
+  }
+}
+
+void note_side_topics(Session& session, const std::vector<FailbackCut>& cuts, bool dry_run) {
+  std::map<std::pair<std::string, std::string>, int64_t> saved, kept;
   for (const FailbackCut& cut : cuts) {
-    if (cut.stable >= cut.end || cut.end == cut.common) continue;
-    session.report.warn_last(fmt::format(
-        "{}-{} has an open transaction at offset {}, so neither --read-committed nor an aggregation flow can "
-        "read "
-        "the records after it. Before you save records or fail back, wait until it times out, or end it with "
-        "'tributary txn abort'",
-        cut.topic, cut.partition, cut.stable));
+    if (!cut.saved_topic.empty()) saved[{cut.topic, cut.saved_topic}] += cut.tail.saved_records();
+    if (!cut.kept_topic.empty()) ++kept[{cut.topic, cut.kept_topic}];
+    if (cut.has_open_transaction)
+      session.report.warn_last(fmt::format(
+          "{}-{} has an open transaction. The failback waits for its end, unless --force aborts it",
+          cut.topic, cut.tail.partition));
   }
-}
-
-void note_compacted_topics(Session& session, const std::vector<FailbackCut>& cuts) {
-  std::set<std::string> topics;
-  for (const FailbackCut& cut : cuts)
-    if (cut.end > cut.common || cut.stable < cut.end) topics.insert(cut.topic);
-  for (const std::string& topic : topics) {
-    const auto policy =
-        read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, "cleanup.policy");
-    if (policy && policy->find("compact") != std::string::npos)
-      session.report.note(
-          fmt::format("{} is compacted: a failback deletes all records of each partition that it truncates, "
-                      "and the link copies them again",
-                      topic));
-  }
-}
-
-Status count_again(Session& session, const std::vector<LinkReturn>& returns, std::vector<FailbackCut>& cuts,
-                   const LinkFailbackOptions& options) {
-  TRIBUTARY_ASSIGN(auto now, cuts_of(session, returns));
-  TRIBUTARY_TRY(count_all_losses(session, now, cuts, options));
-  cuts = std::move(now);
-  return options.lossless ? check_lossless(cuts) : Status{};
-}
-
-// A transaction can still commit until it is fenced. The second confirmation is for a block that somebody
-// else has ended.
-Status prepare_while_blocked(Session& session, FailbackBlock& block, const std::vector<LinkReturn>& returns,
-                             std::vector<FailbackCut>& cuts, const LinkFailbackOptions& options) {
-  TRIBUTARY_TRY(block.confirm());
-  TRIBUTARY_TRY(count_again(session, returns, cuts, options));
-  note_compacted_topics(session, cuts);
-  TRIBUTARY_TRY(fence_open_transactions(session, cuts, options));
-  if (std::ranges::any_of(cuts, [](const FailbackCut& cut) { return cut.stable < cut.end; }))
-    TRIBUTARY_TRY(count_again(session, returns, cuts, options));
-  TRIBUTARY_TRY(rewind_groups(session, cuts));
-  return block.confirm();
-}
-
-// Returns false if a broker has refused.
-Result<bool> start_failback(Session& session, const std::vector<LinkReturn>& returns,
-                            std::vector<FailbackCut>& cuts, const LinkFailbackOptions& options) {
-  FailbackBlock block(session, options, topics_of(returns));
-  if (auto begun = block.begin(); !begun.value_or(false)) return begun;
-  if (const Status ready = prepare_while_blocked(session, block, returns, cuts, options); !ready) {
-    block.cancel(ready.error());
-    return tl::unexpected(ready.error());
-  }
-  return block.replace_with(returns, cuts);
+  for (const auto& [names, records] : saved)
+    session.report.warn_last(
+        fmt::format("{0} that only this cluster had in {1}: {3}saved in {2}. When {1} is writable again, "
+                    "'tributary replay {2} "
+                    "--into {1}' sends them on",
+                    number_of(records, "record"), names.first, names.second, dry_run ? "would be " : ""));
+  for (const auto& [names, partitions] : kept)
+    session.report.warn_last(
+        fmt::format("older records of {} that the other cluster may not have any more: {}saved in {}",
+                    names.first, dry_run ? "would be " : "", names.second));
 }
 
 void note_side_effects(Session& session, const LinkStatus& link, const std::vector<LinkReturn>& returns,
                        const std::vector<FailbackCut>& cuts) {
   std::set<std::string> shortened;
-  for (const FailbackCut& cut : cuts) {
-    note_aborted_records(session, cut);
-    if (cut.end > cut.common && cut.records != 0) shortened.insert(cut.topic);
-  }
+  for (const FailbackCut& cut : cuts)
+    if (cut.tail.records > 0) shortened.insert(cut.topic);
   note_repeated_aggregation(session, shortened);
   note_uncopied_groups(session, link, topics_of(returns));
   SourceTopics sources;
@@ -315,46 +174,87 @@ void note_side_effects(Session& session, const LinkStatus& link, const std::vect
   note_diverged_subjects(session, link, sources);
 }
 
-}  // namespace
-
-std::optional<int64_t> FailbackCut::trimmed_offsets() const {
-  if (!trimmed_until) return std::nullopt;
-  return std::max<Offset>(std::min(*trimmed_until, common) - start, 0);
+link::FailbackOrder order_for(const LinkFailbackOptions& options, link::FailbackStep step) {
+  link::FailbackOrder order{{.link = options.name, .step = step}};
+  order.is_handover = step == link::FailbackStep::kAwaiting;
+  order.is_named = options.settles_doubts && !options.topics.empty();
+  order.is_lossless = options.lossless;
+  order.takes_back = options.takes_back;
+  return order;
 }
 
+}  // namespace
+
 Json to_json(const FailbackCut& cut) {
-  return {{"topic", cut.topic},
-          {"partition", cut.partition},
-          {"common_end", cut.common},
-          {"end", cut.end},
-          {"cut_offsets", cut.end - cut.common},
-          {"cut_records", or_null(cut.records)},
-          {"aborted_records", cut.aborted ? Json(cut.aborted->records) : Json()},
-          {"first_aborted", cut.aborted ? or_null(cut.aborted->first) : Json()},
-          {"trimmed_offsets", or_null(cut.trimmed_offsets())}};
+  const link::Tail& tail = cut.tail;
+  const auto name = [](const std::string& topic) { return topic.empty() ? Json() : Json(topic); };
+  return {
+      {"topic", cut.topic},
+      {"partition", tail.partition},
+      {"common_end", tail.common},
+      {"end", tail.end},
+      {"cut_offsets", tail.end - tail.common},
+      {"cut_records", tail.records},
+      {"aborted_records", tail.split_records()},
+      {"first_aborted", tail.split.empty() ? Json() : Json(tail.first())},
+      {"trimmed_offsets", cut.knows_trims ? Json(std::max<Offset>(tail.kept_until - tail.start, 0)) : Json()},
+      {"saved_records", tail.saved_records()},
+      {"saved_topic", name(cut.saved_topic)},
+      {"kept_topic", name(cut.kept_topic)}};
 }
 
 Result<std::optional<std::vector<FailbackCut>>> link_failback(Session& session,
                                                               const LinkFailbackOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link_with_trims(session, options.name));
   TRIBUTARY_ASSIGN(const auto returns, choose(session, link, options));
-  note_earlier_blocks(session, link, topics_of(returns));
-  TRIBUTARY_ASSIGN(auto cuts, cuts_of(session, returns));
-  for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_trims(session, offer, cuts, options));
-  TRIBUTARY_TRY(count_all_losses(session, cuts, {}, options));
+  TRIBUTARY_TRY(check_brokers(link));
+  for (const LinkReturn& offer : returns) TRIBUTARY_TRY(check_source(session, link, offer, options.dry_run));
+  TRIBUTARY_ASSIGN(auto cuts, find_cuts(session, returns));
+  if (options.dry_run || options.lossless) TRIBUTARY_TRY(survey_cuts(session, returns, cuts));
   if (options.lossless) TRIBUTARY_TRY(check_lossless(cuts));
-  TRIBUTARY_TRY(check_groups(session, cuts, options));
-  if (options.dry_run) {
-    note_open_transactions(session, cuts);
-    note_compacted_topics(session, cuts);
-    TRIBUTARY_TRY(fence_open_transactions(session, cuts, options));
-  } else {
-    TRIBUTARY_ASSIGN(const bool started, start_failback(session, returns, cuts, options));
-    if (!started) return std::nullopt;
+  if (!options.dry_run) {
+    const std::vector<std::string> topics = topics_of(returns);
+    TRIBUTARY_ASSIGN(const auto orders,
+                     submit_orders(session, topics, order_for(options, link::FailbackStep::kClosing)));
+    if (!orders) return std::nullopt;
+    session.report.note(fmt::format(
+        "blocking writes to {}; the brokers continue if this command is interrupted", in_words(topics)));
+    TRIBUTARY_ASSIGN(const auto done, await_cuts(session, *orders, options));
+    take_cuts(done, cuts);
   }
   if (options.topics.empty()) report_blocked(session, link);
+  note_side_topics(session, cuts, options.dry_run);
   note_side_effects(session, link, returns, cuts);
   return cuts;
+}
+
+// A named topic need not be mirrored yet, because its order waits for that.
+Result<std::optional<LinkChanges>> link_hand_over(Session& session, const LinkFailbackOptions& options) {
+  if (options.force || options.lossless)
+    return fail(Errc::kInvalidArgument,
+                "a hand-over waits for open transactions and loses nothing, so it takes neither --force nor "
+                "--lossless");
+  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+  std::vector<std::string> topics = options.topics;
+  for (const LinkReturn& offer : link.returns)
+    if (options.topics.empty() && offer.is_mirrored) topics.push_back(offer.topic);
+  if (topics.empty())
+    return fail(Errc::kNotFound, fmt::format("the source of link {} mirrors no topic of this cluster{}",
+                                             link.name, doubt_about(link)));
+  LinkChanges changes;
+  for (const std::string& topic : topics) {
+    const auto offer = std::ranges::find(link.returns, topic, &LinkReturn::topic);
+    if (offer == link.returns.end() || !offer->is_writable)
+      return fail(Errc::kNotFound,
+                  fmt::format("{} is not a writable topic of which the source of link {} has a copy{}", topic,
+                              link.name, doubt_about(link)));
+    changes.mirrors.push_back({topic, std::string(name_of(link::FailbackStep::kAwaiting))});
+  }
+  TRIBUTARY_TRY(check_brokers(link));
+  if (options.dry_run) return changes;
+  TRIBUTARY_ASSIGN(const auto orders,
+                   submit_orders(session, topics, order_for(options, link::FailbackStep::kAwaiting)));
+  return orders ? std::optional(changes) : std::nullopt;
 }
 
 }  // namespace tributary::ops

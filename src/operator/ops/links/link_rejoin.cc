@@ -40,7 +40,8 @@ Result<bool> rejoin(Session& session, const LinkTopicsOptions& options, const st
                       "source's new records follow them, at higher offsets than in the source",
                       topic, i, options.dry_run ? "would keep" : "keeps", forks[i]));
   }
-  return change_records(session, options.name, {{ConfigOperation::kSet, mirror_key(topic), next}},
+  return change_records(session, options.name,
+                        changes_of({{mirror_key(topic), next}}, {{mirror_key(topic), text}}),
                         options.dry_run);
 }
 
@@ -69,7 +70,8 @@ Result<std::vector<MirrorChange>> rejoin_mirrors(Session& session, const LinkTop
       const auto forks = forks_in(link, topic);
       if (forks) topics.erase(topic);
       if (!forks || std::ranges::min(*forks) == link::kAllOffsets) continue;
-      TRIBUTARY_ASSIGN(const bool is_changed, rejoin(session, options, topic, *forks));
+      TRIBUTARY_ASSIGN(const bool is_changed,
+                       until_current([&] { return rejoin(session, options, topic, *forks); }));
       if (is_changed) changes.push_back({topic, "rejoining"});
     }
     if (topics.empty() || !Cluster::pause(end)) break;

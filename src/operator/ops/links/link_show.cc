@@ -74,6 +74,19 @@ Json to_json(const LinkStatus& link) {
   json["notes"] = Json::array();
   for (const LinkTopic& note : link.notes)
     json["notes"].push_back({{"topic", note.name}, {"reason", note.reason}});
+  json["failbacks"] = Json::array();
+  for (const reports::LinkFailback& one : link.failbacks) {
+    json["failbacks"].push_back({{"topic", one.topic},
+                                 {"step", one.step},
+                                 {"waits_for", one.waits_for},
+                                 {"saved_topic", one.saved_topic.empty() ? Json() : Json(one.saved_topic)},
+                                 {"kept_topic", one.kept_topic.empty() ? Json() : Json(one.kept_topic)}});
+  }
+  json["can_fail_back"] = json["can_hand_over"] = Json::array();
+  for (const LinkReturn& offer : link.returns) {
+    if (offer.reason.empty()) json["can_fail_back"].push_back(offer.topic);
+    if (offer.is_mirrored) json["can_hand_over"].push_back(offer.topic);
+  }
   json["waived_ms"] = link.waived_ms > 0 ? Json(link.waived_ms) : Json();
   json["is_waived"] = link.is_waived;
   return json;

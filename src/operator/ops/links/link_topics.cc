@@ -7,6 +7,7 @@
 #include "links/diverged_subjects.h"
 #include "links/link_effects.h"
 #include "links/link_rejoin.h"
+#include "topics/declared_facts.h"
 #include "transactions/transactions.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/configs.h"
@@ -16,75 +17,139 @@
 namespace tributary::ops {
 namespace {
 
-// Brokers accept a change of a mirror's state from one of `from` to `to`.
+using State = link::MirrorTopicState;
+
+// A change of a mirror's state from one of `from` to `to`.
 struct Move {
-  std::initializer_list<std::string_view> from;
-  std::string_view to;
+  std::initializer_list<State> from;
+  State to;
   std::string_view effect;  // what the mirrors would do
 };
-constexpr Move kPromote{
-    {"mirror", "paused"}, "promoting", "copy what the source has now, and then become permanently writable"};
-constexpr Move kFailover{{"mirror", "paused", "promoting", "returning", "rejoining"},
-                         "detaching",
-                         "become permanently writable, without the records that have not been copied yet"};
-constexpr Move kPause{{"mirror"}, "paused", "copy nothing until they are resumed"};
-constexpr Move kResume{{"paused", "promoting"}, "mirror", "continue where they stopped"};
+constexpr Move kPromote{{State::kMirror, State::kPaused},
+                        State::kPromoting,
+                        "copy what the source has now, and then become permanently writable"};
+constexpr Move kTakeOver{{State::kMirror, State::kPaused, State::kReturning},
+                         State::kMirror,
+                         "become writable when the source has handed its topics over"};
+constexpr Move kFailover{
+    {State::kMirror, State::kPaused, State::kPromoting, State::kReturning, State::kRejoining},
+    State::kDetaching,
+    "become permanently writable, without the records that have not been copied yet"};
+constexpr Move kPause{{State::kMirror}, State::kPaused, "copy nothing until they are resumed"};
+constexpr Move kResume{{State::kPaused, State::kPromoting}, State::kMirror, "continue where they stopped"};
 
-struct Mirror {
-  std::string topic, key;
-  Json record;
-  std::string state() const {
-    return record.contains("state") ? std::string(text_in(record, "state")) : "mirror";
-  }
-};
+std::string names_of(std::initializer_list<State> states) {
+  std::vector<std::string_view> names;
+  for (const State state : states) names.push_back(name_of(state));
+  return fmt::format("{}", fmt::join(names, " or "));
+}
 
-std::string why_not_moved(const Mirror& mirror, const Move& move) {
-  if (mirror.state() == "mirror")
+bool awaits_handover(const link::MirrorTopic& mirror) {
+  return mirror.handover.step == link::HandoverStep::kCatchingUp ||
+         mirror.handover.step == link::HandoverStep::kReady;
+}
+
+std::string why_not_moved(const std::string& topic, const link::MirrorTopic& mirror, const Move& move) {
+  if (mirror.state == State::kMirror)
     return fmt::format(
         "{} is an active mirror that is not paused, so there is nothing to resume; 'tributary link describe' "
         "shows its partitions",
-        mirror.topic);
-  return fmt::format("{} is in state {}, but this command needs state {}", mirror.topic, mirror.state(),
-                     fmt::join(move.from, " or "));
+        topic);
+  return fmt::format("{} is in state {}, but this command needs state {}", topic, name_of(mirror.state),
+                     names_of(move.from));
 }
 
-// Reads the mirrors among the named topics, or among all topics.
-Result<std::vector<Mirror>> read_mirrors(Session& session, const LinkTopicsOptions& options) {
+// The topics of a link that a command names, and the changes to their settings.
+struct LinkTopics {
+  control::ConfigMap defaults;
+  std::map<std::string, link::MirrorTopic> mirrors = {};
+  std::map<std::string, link::FailbackOrder> orders = {};
+  link::SettingsStep step = {};
+  LinkChanges done = {};
+
+  void store(const std::string& topic, const link::MirrorTopic& record, std::string_view state) {
+    step.emplace_back(mirror_key(topic), to_json(record));
+    done.mirrors.push_back({topic, std::string(state)});
+  }
+};
+
+Result<LinkTopics> read_topics(Session& session, const LinkTopicsOptions& options) {
   std::vector<std::string> topics = options.topics;
   if (topics.empty()) {
     TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().whole_metadata());
     for (const TopicInfo& topic : metadata.topics) topics.push_back(topic.name);
   }
-  std::vector<std::string> keys(topics.size());
-  std::ranges::transform(topics, keys.begin(), mirror_key);
-  if (keys.empty()) return std::vector<Mirror>{};
-  TRIBUTARY_ASSIGN(const auto lists, describe_configs(session, {{ConfigResource::Type::kBroker, ""}}, keys));
-  std::vector<Mirror> mirrors;
-  for (size_t i = 0; i < topics.size(); ++i) {
-    const auto entry = std::ranges::find(lists.front(), keys[i], &ConfigEntry::name);
-    Json record = entry == lists.front().end() ? Json() : read_json<Json>(entry->value.value_or(""));
-    if (record.is_object() && text_in(record, "link") == options.name) {
-      mirrors.push_back({topics[i], keys[i], std::move(record)});
-    } else if (!options.topics.empty()) {
-      return fail(Errc::kNotFound, fmt::format("{} is not a mirror of link {}", topics[i], options.name));
-    }
+  LinkTopics found;
+  TRIBUTARY_ASSIGN(found.defaults, read_broker_defaults(session));
+  const auto mirrors = link::MirrorTopics::read(&found.defaults, {});
+  const link::FailbacksPtr failbacks = link::Failbacks::read(&found.defaults);
+  for (const std::string& topic : topics) {
+    const link::MirrorTopic* record = mirrors->find(topic);
+    const link::FailbackOrder* order = failbacks->order_of(topic);
+    if (record != nullptr && record->link == options.name) found.mirrors.emplace(topic, *record);
+    if (order != nullptr && order->link == options.name && (order->is_running() || order->blocks_writes()))
+      found.orders.emplace(topic, *order);
+    if (!options.topics.empty() && !found.mirrors.contains(topic) && !found.orders.contains(topic))
+      return fail(Errc::kNotFound, fmt::format("{} is not a mirror of link {}", topic, options.name));
   }
-  return mirrors;
+  return found;
+}
+
+// Returns false if the move does not apply to the mirror.
+bool move_mirror(link::MirrorTopic& mirror, const Move& move, const LinkTopicsOptions& options,
+                 TimestampMs now) {
+  const bool cancels = awaits_handover(mirror) && (&move == &kPause || &move == &kResume);
+  const bool only_marks = options.replaces && has_left_its_source(mirror.state);
+  if (only_marks) return mirror.replaces = true;
+  if (std::ranges::count(move.from, mirror.state) == 0 && !(cancels && mirror.state == State::kMirror))
+    return false;
+  if (cancels) mirror.handover.step = link::HandoverStep::kCancelled;
+  if (&move == &kTakeOver && !awaits_handover(mirror))
+    mirror.handover = {std::max(now, mirror.handover.id + 1), link::HandoverStep::kCatchingUp};
+  mirror.replaces = options.replaces || (&move == &kFailover && mirror.replaces);
+  if (&move != &kTakeOver || mirror.state != State::kReturning) mirror.state = move.to;
+  return true;
+}
+
+// A failover ends the orders of its topics. Where the source has taken over, or may have, the topic needs a
+// later generation than that of the source, or it would be blocked again.
+void end_orders(Session& session, const LinkTopicsOptions& options, LinkTopics& topics) {
+  if (topics.orders.empty()) return;
+  std::optional<Error> unreached;
+  const auto offers = find_link(session, options.name, &unreached).value_or(LinkStatus{}).returns;
+  for (const auto& [topic, order] : topics.orders) {
+    link::set_long_value(topics.step, &topics.defaults, link::failback_key(topic), std::nullopt);
+    const auto own = topics.mirrors.find(topic);
+    if (own != topics.mirrors.end() && !has_left_its_source(own->second.state)) continue;
+    const auto offer = std::ranges::find(offers, topic, &LinkReturn::topic);
+    auto record = link::parse_mirror_topic(offer == offers.end() ? "" : offer->record.text);
+    if (record && !order.replaced_by.empty()) {
+      record->replaces = options.replaces;
+      record->state = State::kDetaching;
+      topics.store(topic, *record, name_of(record->state));
+    } else if (own != topics.mirrors.end()) {
+      own->second.generation += order.is_handover && order.is_closed() ? 2 : 0;
+      own->second.replaces |= options.replaces;
+      topics.store(topic, own->second, name_of(own->second.state));
+    } else {
+      topics.done.mirrors.push_back({topic, "writable"});
+    }
+    topics.mirrors.erase(topic);
+  }
 }
 
 // Mirrors that were paused one by one continue with their link.
 Status resume_topics(Session& session, const LinkTopicsOptions& options) {
-  TRIBUTARY_ASSIGN(auto mirrors, read_mirrors(session, options));
-  std::vector<ConfigChange> changes;
+  TRIBUTARY_ASSIGN(LinkTopics all, read_topics(session, options));
   std::vector<std::string> topics;
-  for (Mirror& mirror : mirrors) {
-    if (mirror.state() != "paused") continue;
-    topics.push_back(mirror.topic);
-    mirror.record["state"] = "mirror";
-    changes.push_back({ConfigOperation::kSet, mirror.key, json_text(mirror.record)});
+  for (auto& [topic, mirror] : all.mirrors) {
+    if (mirror.state != State::kPaused) continue;
+    topics.push_back(topic);
+    mirror.state = State::kMirror;
+    all.store(topic, mirror, name_of(mirror.state));
   }
-  if (changes.empty()) return {};
-  TRIBUTARY_TRY(change_records(session, options.name, changes, options.dry_run));
+  if (topics.empty()) return {};
+  TRIBUTARY_TRY(change_records(session, options.name, changes_of(all.step, all.defaults), options.dry_run));
   session.report.warn_last(fmt::format("these topics were paused individually, and {} too: {}",
                                        options.dry_run ? "would be resumed" : "are resumed",
                                        fmt::join(topics, " ")));
@@ -131,37 +196,40 @@ std::string describe_uncopied_records(Session& session, const std::string& name,
       records);
 }
 
-Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOptions& options,
-                                          const Move& move) {
-  TRIBUTARY_ASSIGN(auto mirrors, read_mirrors(session, options));
-  std::vector<ConfigChange> changes;
-  LinkChanges done;
-  for (Mirror& mirror : mirrors) {
-    const std::string state = mirror.state();
-    if (std::ranges::find(move.from, state) == move.from.end()) {
-      if (!options.topics.empty()) return fail(Errc::kInvalidArgument, why_not_moved(mirror, move));
-      continue;
+Result<std::optional<LinkChanges>> change_once(Session& session, const LinkTopicsOptions& options,
+                                               const Move& move) {
+  TRIBUTARY_ASSIGN(LinkTopics topics, read_topics(session, options));
+  if (&move == &kFailover) end_orders(session, options, topics);
+  for (auto& [topic, mirror] : topics.mirrors) {
+    if (move_mirror(mirror, move, options, session.now())) {
+      topics.store(topic, mirror, &move == &kTakeOver ? "awaiting" : name_of(mirror.state));
+    } else if (!options.topics.empty()) {
+      return fail(Errc::kInvalidArgument, why_not_moved(topic, mirror, move));
     }
-    mirror.record["state"] = move.to;
-    changes.push_back({ConfigOperation::kSet, mirror.key, json_text(mirror.record)});
-    done.mirrors.push_back({mirror.topic, std::string(move.to)});
   }
-  if (changes.empty())
+  if (topics.step.empty())
     return fail(Errc::kNotFound,
-                fmt::format("link {} has no topic in state {}", options.name, fmt::join(move.from, " or ")));
-  const bool aborts = move.to == kPromote.to || move.to == kFailover.to;
-  const std::string open = aborts ? describe_open_transactions(session, done) : "";
-  TRIBUTARY_ASSIGN(const bool changed, change_records(session, options.name, changes, options.dry_run));
+                fmt::format("link {} has no topic in state {}", options.name, names_of(move.from)));
+  const std::string open =
+      &move == &kPromote || &move == &kFailover ? describe_open_transactions(session, topics.done) : "";
+  TRIBUTARY_ASSIGN(
+      const bool changed,
+      change_records(session, options.name, changes_of(topics.step, topics.defaults), options.dry_run));
   if (!changed) return std::nullopt;
   if (!open.empty()) session.report.warn(open);
-  if (options.dry_run)
-    session.report.footnote(fmt::format("{} mirror(s) would {}", changes.size(), move.effect));
-  if (options.dry_run && move.to == kFailover.to)
-    session.report.warn_last(describe_uncopied_records(session, options.name, done));
-  if (options.dry_run && move.to == kFailover.to)
-    session.report.footnote(
-        "consumer groups continue from the offsets that were last copied, so they may process some records "
-        "again");
+  return std::move(topics.done);
+}
+
+Result<std::optional<LinkChanges>> change(Session& session, const LinkTopicsOptions& options,
+                                          const Move& move) {
+  TRIBUTARY_ASSIGN(auto done, until_current([&] { return change_once(session, options, move); }));
+  if (!done || !options.dry_run) return done;
+  session.report.footnote(fmt::format("{} mirror(s) would {}", done->mirrors.size(), move.effect));
+  if (&move != &kFailover) return done;
+  session.report.warn_last(describe_uncopied_records(session, options.name, *done));
+  session.report.footnote(
+      "consumer groups continue from the offsets that were last copied, so they may process some records "
+      "again");
   return done;
 }
 
@@ -175,12 +243,12 @@ Result<std::optional<LinkChanges>> change_whole_link(Session& session, const Lin
 Result<std::optional<LinkChanges>> resume(Session& session, LinkTopicsOptions options,
                                           const std::set<std::string>& forked) {
   if (options.topics.empty()) {
-    TRIBUTARY_TRY(resume_topics(session, options));
+    TRIBUTARY_TRY(until_current([&] { return resume_topics(session, options); }));
     return change_whole_link(session, options, false);
   }
-  TRIBUTARY_ASSIGN(const auto mirrors, read_mirrors(session, options));
-  for (const Mirror& mirror : mirrors)
-    if (mirror.state() == "mirror" && forked.contains(mirror.topic)) std::erase(options.topics, mirror.topic);
+  TRIBUTARY_ASSIGN(const LinkTopics named, read_topics(session, options));
+  for (const auto& [topic, mirror] : named.mirrors)
+    if (mirror.state == State::kMirror && forked.contains(topic)) std::erase(options.topics, topic);
   return options.topics.empty() ? LinkChanges{} : change(session, options, kResume);
 }
 
@@ -202,7 +270,7 @@ Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopi
                                     link.name, link.state));
   if (link.state == "running" && !link.reason.empty())
     session.report.warn(fmt::format("link {}: {}", link.name, link.reason));
-  TRIBUTARY_ASSIGN(auto done, change(session, options, kPromote));
+  TRIBUTARY_ASSIGN(auto done, change(session, options, options.handover ? kTakeOver : kPromote));
   if (!done) return done;
   std::vector<std::string> topics;
   for (const MirrorChange& mirror : done->mirrors) topics.push_back(mirror.topic);

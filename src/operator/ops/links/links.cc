@@ -14,6 +14,7 @@
 #include "tributary/link/hold.h"
 #include "tributary/link/plan.h"
 #include "tributary/link/promotion.h"
+#include "tributary/wire/setting_checksum.h"
 
 namespace tributary::ops {
 namespace {
@@ -27,7 +28,7 @@ auto badness(std::string_view state) { return std::ranges::find(kWorstFirst, sta
 void add(LinkStatus& link, const LinkReturn& offer) {
   auto known = std::ranges::find(link.returns, offer.topic, &LinkReturn::topic);
   if (known == link.returns.end()) known = link.returns.insert(known, offer);
-  if (known->record.text.empty() || offer.trimmed) *known = offer;
+  if (!known->trimmed_age_ms && (known->record.text.empty() || offer.trimmed_age_ms)) *known = offer;
 }
 
 void add(LinkStatus& link, int32_t broker, const reports::Link& from) {
@@ -51,7 +52,8 @@ void add(LinkStatus& link, int32_t broker, const reports::Link& from) {
   }
   for (const LinkReturn& offer : from.returns) add(link, offer);
   std::ranges::copy(from.notes, std::back_inserter(link.notes));
-  std::ranges::copy(from.blocked, std::back_inserter(link.blocked));
+  std::ranges::copy(from.failbacks, std::back_inserter(link.failbacks));
+  link.no_failbacks = std::max(link.no_failbacks, from.no_failbacks);
   link.waived_ms = std::max(link.waived_ms, from.waived_ms);
   link.has_source |= from.has_source;
   link.is_waived |= from.is_waived;
@@ -187,7 +189,8 @@ std::vector<ConfigChange> removal_of(const LinkStatus& link) {
       {ConfigOperation::kDelete, link_key(link.name), {}},
       {ConfigOperation::kDelete, audit_key(link.name), {}},
       {ConfigOperation::kDelete, std::string(link::kLinkedConfigPrefix) + link.name, {}},
-      {ConfigOperation::kDelete, std::string(link::kSeenIncarnationPrefix) + link.name, {}}};
+      {ConfigOperation::kDelete, std::string(link::kSeenIncarnationPrefix) + link.name, {}},
+      {ConfigOperation::kDelete, link::standby_key(link.name), {}}};
   for (const std::string& flow : gatherings_of(link))
     changes.push_back({ConfigOperation::kDelete, rewind_key(link.name, flow), {}});
   return changes;
@@ -240,10 +243,20 @@ Result<bool> change_records(Session& session, const std::string& link,
                                dry_run ? Commitment::kDryRun : Commitment::kReally, outcomes));
   for (const ConfigOutcome& outcome : outcomes) {
     if (outcome.error == wire::ErrorCode::kNone) continue;
+    if (outcome.error == wire::ErrorCode::kInvalidUpdateVersion) return fail(Errc::kExists, outcome.message);
     session.report.failure(link, outcome.error, outcome.message);
     return false;
   }
   return true;
+}
+
+std::vector<ConfigChange> changes_of(const link::SettingsStep& step, const control::ConfigMap& present) {
+  std::vector<ConfigChange> changes;
+  for (const auto& [key, value] : step) {
+    changes.push_back({value ? ConfigOperation::kSet : ConfigOperation::kDelete, key, value.value_or(""),
+                       wire::checksum_of_setting(present.contains(key) ? &present.at(key) : nullptr)});
+  }
+  return changes;
 }
 
 Result<LinkStatus> find_link(Session& session, const std::string& name, std::optional<Error>* unreached) {

@@ -13,6 +13,7 @@
 #include "tributary/config/units.h"
 #include "tributary/wire/messages/describe_configs.h"
 #include "tributary/wire/messages/incremental_alter_configs.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::ops {
 namespace {
@@ -81,6 +82,7 @@ wire::IncrementalAlterConfigsRequest alter_request(const std::vector<ConfigResou
       config.config_operation = static_cast<int8_t>(change.operation);
       config.value = change.value;
       if (change.operation == ConfigOperation::kDelete) config.value = std::nullopt;
+      if (!change.only_if.empty()) config.unknown_tags.add(wire::kOnlyIfTag, as_bytes(change.only_if));
     }
   }
   return request;

@@ -31,6 +31,7 @@ struct Sent {
   bool is_trimmed = false;        // a restore brings it back to its region, but not to the centre
   bool follows_rollback = false;  // of its region
   bool is_leftover = false;       // its region had lost it before a failover, so copied offsets may pass it
+  bool is_in_tail = false;        // only its region had it at a failover, so the failback must save it
   bool may_repeat = false;        // after a rollback of its region, if `verify` names it
   Offset offset = -1;             // in its region; known for some bids
   std::string in_centre() const { return topic == "bids" ? topic : region + ".orders"; }
@@ -452,26 +453,35 @@ class Story {
     for (int number = 0; number < std::ssize(sent_); ++number) {
       Sent& one = sent_[static_cast<size_t>(number)];
       if (one.in_centre() != topic) continue;
-      one.is_owed &= copied.contains(number);  // the failback deletes the others
+      if (!copied.contains(number)) {
+        one.is_in_tail = true;
+        continue;
+      }
       one.home = kCentre;
       one.is_archived = true;
       one.is_leftover |= !in_region.contains(number);
     }
   }
 
+  // The side topic is in no flow, so from now on the centre is not owed these records.
+  void expect_saved(const std::string& region) {
+    Words topics = {"orders"};
+    for (const Json& topic : at(region).json("topic list"))
+      if (has(topic.at("name").get<std::string>(), "orders.saved-")) topics.push_back(topic.at("name"));
+    const std::set<int> readable = numbers_at(region, topics);
+    for (int number = 0; number < std::ssize(sent_); ++number) {
+      Sent& one = sent_[static_cast<size_t>(number)];
+      if (one.region != region || !std::exchange(one.is_in_tail, false)) continue;
+      if (std::exchange(one.is_owed, false) && !readable.contains(number))
+        found("lost", "{} of {} in a failback", number, region);
+    }
+  }
+
   void fail_back(const std::string& region) {
     const std::string topic = region + ".orders";
     heal();
-    at(region).tool("link create central --source {} --topic {} --into orders",
-                    site_.address(Platform::nodes(kCentre)[0]), topic);
-    EVENTUALLY(at(region).attempt("link failback central --topic orders"));
-    await_state(region, "orders", "mirror");
-    at(region).tool("link promote central");
-    await_state(region, "orders", "promoted");
-    at(region).tool("link delete central");
-    os::sleep(2 * kSecond);
-    EVENTUALLY(at(kCentre).attempt("link failback {} --topic {}", region, topic));
-    await_state(kCentre, topic, "mirror");
+    EVENTUALLY(platform_.run("failback", region, kPatience));
+    expect_saved(region);
     states_[region].is_failed_over = false;
     for (Sent& one : sent_) {
       if (one.in_centre() == topic) one.home = region;

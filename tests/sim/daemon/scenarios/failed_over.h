@@ -4,15 +4,14 @@
 
 namespace tributary::sim::daemon {
 
-// Both clusters have the same two records, and the region has not noticed the failover.
-inline void fail_over_orders(Site& site, Platform& platform) {
+// Both clusters have the same two records, and the region still accepts writes.
+inline void fail_over_orders(Platform& platform) {
   platform.begin();
   const Operator eu = platform.at("eu"), centre = platform.at("central");
   eu.produce("orders", Range{0, 2});
   EVENTUALLY(centre.attempt("topic describe eu.orders"));
   centre.expect_records("eu.orders", Range{0, 2});
   centre.tool("link failover eu");
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(eu.attempt("link failback central --dry-run"));
 }
 

@@ -206,7 +206,7 @@ void failback(Site& site) {
   for (const int node : {1, 2})
     site.via(node).tool("topic alter-config table --set min.cleanable.dirty.ratio=1");
   first.tool("link create back --source {} --topic table", site.address(2));
-  EVENTUALLY(has(first.attempt("link failback back --dry-run").errors, "is compacted"));
+  EVENTUALLY(first.attempt("link failback back --dry-run"));
   first.tool("link failback back");
   expect_table(first);
   EXPECT(has(site.files(1).read("cleaner-offset-checkpoint"),

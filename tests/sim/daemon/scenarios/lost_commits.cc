@@ -1,5 +1,5 @@
 // A cluster keeps the records of a committed transaction, but loses its marker. The transaction then ends as
-// an aborted one, and the commands that list a loss must include its records.
+// an aborted one, and a failback must save its records, and the commands that list a loss must include them.
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"
 #include "scenarios/platform.h"
@@ -27,12 +27,11 @@ Json fail_over(Site& site, const Platform& platform) {
   centre.tool("link failover eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   platform.start("eu");
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(eu.attempt("link failback central --dry-run"));
   return eu.json("link failback central --dry-run").at(0);
 }
 
-void failback_counts_them(Site& site) {
+void failback_saves_them(Site& site) {
   Platform platform(site);
   platform.begin();
   const Operator eu = platform.at("eu");
@@ -54,10 +53,10 @@ void failback_counts_them(Site& site) {
   EVENTUALLY(numbers_of(eu, "orders") == Ids{1, 2, 3, 5, 6, 7, 8, 9});
 
   const Json cut = fail_over(site, platform);
-  EXPECT(says(eu.attempt("link failback central --dry-run"), 0,
-              {"3 records before COMMON-END", fmt::format("-o {}:end", first)}));
   EXPECT(cut.at("cut_records") == 3 && cut.at("aborted_records") == 3 && cut.at("first_aborted") == first);
-  EXPECT(says(eu.attempt("link failback central"), 0, {"3 records before COMMON-END"}));
+  EXPECT(says(eu.attempt("link failback central"), 0, {"6 records"}));
+  EXPECT(numbers_of(eu, "orders.saved-1", "") == Ids{3, 5, 6, 7, 8, 9} &&
+         eu.read("orders.saved-1").size() == 6);
   EVENTUALLY(numbers_of(eu, "orders") == Ids{1, 2});
   EXPECT(numbers_of(eu, "orders", "") == Ids{1, 2, 3, 4, 5, 6});
 }
@@ -73,7 +72,8 @@ void failback_ignores_whole_transactions(Site& site) {
   two.send("orders", 3).commit();
   const Json cut = fail_over(site, platform);
   EXPECT(cut.at("cut_records") == 2 && cut.at("aborted_records") == 0 && cut.at("first_aborted").is_null());
-  EXPECT(!has(platform.at("eu").attempt("link failback central").errors, "COMMON-END"));
+  platform.at("eu").tool("link failback central");
+  EXPECT(numbers_of(platform.at("eu"), "orders.saved-1") == Ids{2, 3});
 }
 
 void failback_may_not_read_the_records(Site& site) {
@@ -89,7 +89,10 @@ void failback_may_not_read_the_records(Site& site) {
   eu.tool("acl add User:ANONYMOUS -o all -t orders --force");
   eu.tool("acl add User:ANONYMOUS -o read -t orders --deny --force");
   EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 1, {"cannot be read"}));
-  EXPECT(says(eu.attempt("link failback central"), 0, {"cannot determine which records"}));
+  os::Process& command = eu.begin("link failback central");  // the brokers are anonymous too
+  EVENTUALLY(has(eu.tool("link describe central"), "cannot read orders-0: TOPIC_AUTHORIZATION_FAILED"));
+  eu.tool("acl remove User:ANONYMOUS -o read -t orders --deny --force");
+  EXPECT(says(outcome_of(command), 0, {"1 record"}));
 }
 
 void failback_warns_of_what_stands_in_its_way(Site& site) {
@@ -101,13 +104,10 @@ void failback_warns_of_what_stands_in_its_way(Site& site) {
   cut_the_link(platform, 1);
   done.send("orders", 2).commit();
   fail_over(site, platform);
-  const char* warning = "orders-0 has an open transaction at offset 0";
+  const char* warning = "orders-0 has an open transaction";
   EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {warning}));
   eu.tool("txn abort open");
   EVENTUALLY(!has(eu.attempt("link failback central --dry-run").errors, warning));
-  os::Process& reader = eu.begin("consume orders --group billing -o start");
-  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"group billing has members"}));
-  EXPECT(says(eu.attempt("link failback central"), 1, {"Stop its consumers"}) && reader.runs());
 }
 
 // The region stays up, and its producer does not notice the failover.
@@ -124,13 +124,10 @@ void failback_fences_an_open_transaction(Site& site) {
   Teller elsewhere(site, "elsewhere");
   elsewhere.send("bids", 2);
   centre.tool("link failover eu");
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(eu.attempt("link failback central --dry-run"));
-  const Outcome preview = eu.attempt("link failback central --dry-run");
   EXPECT(says(eu.attempt("link failback central --lossless"), 1, {"orders-0 has an open transaction"}));
-  EXPECT(says(preview, 0, {"would abort the open transaction of 'open'"}));
   EXPECT(has(eu.tool("txn describe open"), "Ongoing"));
-  EXPECT(says(eu.attempt("link failback central"), 0, {"has aborted the open transaction of 'open'"}));
+  EXPECT(says(eu.attempt("link failback central --force"), 0, {"aborted the open transaction of 'open'"}));
   EVENTUALLY(eu.attempt("link promote central"));
   EXPECT(KafkaError(rd_kafka_commit_transaction(producer.get(), 60'000)) != nullptr);
   elsewhere.commit();
@@ -149,8 +146,10 @@ void failback_may_not_fence(Site& site) {
   eu.tool("acl add User:ANONYMOUS -o describe --transactional-id open --force");
   EVENTUALLY(eu.attempt("txn describe open"));
   os::sleep(kSecond);  // until all brokers have the ACL
-  EXPECT(says(eu.attempt("link failback central"), 1, {"cannot abort the open transactions", "--force"}));
-  EXPECT(says(eu.attempt("link failback central --force"), 0, {"cannot abort the open transactions"}));
+  os::Process& command = eu.begin("link failback central --force");
+  EVENTUALLY(has(command.errors, "cannot abort the open transactions"));
+  eu.tool("acl add User:ANONYMOUS -o all --transactional-id open --force");
+  EXPECT(says(outcome_of(command), 0));
 }
 
 void lossless_failback_waits_for_the_other_cluster(Site& site) {
@@ -211,7 +210,7 @@ void leftovers_include_them(Site& site) {
 }
 
 const Subject kSubject("lost-commits",
-                       {SCENARIO(failback_counts_them), SCENARIO(failback_ignores_whole_transactions),
+                       {SCENARIO(failback_saves_them), SCENARIO(failback_ignores_whole_transactions),
                         SCENARIO(failback_may_not_read_the_records),
                         SCENARIO(failback_warns_of_what_stands_in_its_way),
                         SCENARIO(failback_fences_an_open_transaction), SCENARIO(failback_may_not_fence),

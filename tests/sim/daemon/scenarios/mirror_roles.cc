@@ -58,9 +58,10 @@ void failover_and_back_twice(Site& site) {
     os::sleep(6 * kSecond);  // the other link learns of it
     eu.produce("orders", Range{500, 550});
     seek(eu, "orders", std::ssize(all) + 40);
-    EVENTUALLY(says(eu.attempt("link failback centre --dry-run"), 0, {"group billing would be rewound"}));
+    EVENTUALLY(
+        says(eu.attempt("link failback centre --dry-run"), 0, {"50 records that only this cluster had"}));
     eu.tool("link failback centre");
-    EXPECT(eu.committed("billing", "orders") == std::ssize(all) - 1);
+    EVENTUALLY(eu.committed("billing", "orders") == std::ssize(all) - 1);
     eu.expect_records("orders", all);
     EVENTUALLY(eu.attempt("link promote centre"));
     wait_until_writable(eu, "orders", "home");
@@ -80,9 +81,10 @@ void failover_is_given_up(Site& site) {
   centre.tool("link failover eu");
   wait_until_writable(centre, "eu.orders", "own");
   site.via(kEu).produce("orders", Range{100, 110});
-  EVENTUALLY(says(centre.attempt("link failback eu"), 1, {"specify it with --topic"}));
+  EVENTUALLY(says(centre.attempt("link failback eu"), 1, {"name the topic with --topic"}));
   centre.tool("link failback eu --topic eu.orders");
   centre.expect_records("eu.orders", Range{0, 110});
+  EXPECT(centre.read("eu.orders.saved-1") == Words{"own"});
 }
 
 void gathering_goes_on_from_a_stand_in(Site& site) {

@@ -148,12 +148,10 @@ void shifted_mirror_fails_over_and_back(Site& site) {
     write(eu, "orders", {first, first + 10});
     fail_over();
     write(centre, "eu.orders", {first + 100, first + 110});
-    eu.tool("link create central --source {} --topic eu.orders", site.address(4));
     EVENTUALLY(eu.attempt("link failback central"));
     await_role(eu, "orders", "mirror");
     eu.tool("link promote central");
     await_role(eu, "orders", "promoted");
-    eu.tool("link delete central");
     centre.tool("link failback eu");
     await_role(centre, "eu.orders", "mirror");
   }

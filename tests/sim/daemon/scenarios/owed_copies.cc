@@ -274,7 +274,6 @@ void gathered_source_fails_back(Site& site) {
   platform.begin();
   platform.centre.tool("link failover eu");
   EVENTUALLY(platform.centre.feed("own\n").attempt("produce eu.orders"));
-  platform.eu.tool("link create central --source {} --topic eu.orders --into orders", site.address(4));
   EVENTUALLY(platform.eu.attempt("link failback central"));
   EVENTUALLY(has(platform.centre.tool("link list"), "its source orders is failing back"));
   EXPECT(platform.link_state().at("state") == "degraded");
@@ -410,12 +409,12 @@ void files_of_a_gathered_topic_are_lost(Site& site) {
 
 void failback_names_groups_that_stay_behind(Site& site) {
   Owing platform(site);
+  platform.link()["exclude_groups"] = "billing";
   platform.begin();
   platform.eu.produce("orders", Range{0, 10});
   platform.eu.tool("group seek billing --to end -t orders");
   platform.centre.expect_records("eu.orders", Range{0, 10});
-  EXPECT(says(platform.centre.attempt("link promote eu"), 0, {"copies no consumer group offsets"}));
-  platform.eu.tool("link create central --source {} --topic eu.orders --into orders", site.address(4));
+  platform.centre.tool("link promote eu");
   EVENTUALLY(says(platform.eu.attempt("link failback central --dry-run"), 0, {"consumer group billing"}));
 }
 
@@ -482,7 +481,6 @@ void records_are_replayed_during_a_move(Site& site) {
   centre.tool("link promote eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   centre.tool("replay held --into eu.orders --wait");
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(eu.attempt("link failback central"));
   eu.expect_records("orders", Range{0, 10});
   EVENTUALLY(has(centre.attempt("link failback eu").errors, "eu.orders is unchanged"));
@@ -500,16 +498,14 @@ void failback_of_a_trimmed_copy(Site& site) {
   EXPECT(says(centre.attempt("topic trim-prefix eu.orders -o 4 --no-confirm"), 0, {"original topic orders"}));
   centre.tool("link promote eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
-  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"up to 4 records"}));
+  EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"would be saved in orders.kept-1"}));
   EXPECT(eu.json("link failback central --dry-run").at(0).at("trimmed_offsets") == 4);
-  EXPECT(says(eu.attempt("link failback central"), 1, {"up to 4 records", "Nothing was changed"}));
-  eu.expect_records("orders", Range{0, 10});
   eu.tool("topic trim-prefix orders -o 4 --no-confirm");
-  EXPECT(!has(eu.attempt("link failback central --dry-run").errors, "trimmed"));
+  EXPECT(!has(eu.attempt("link failback central --dry-run").errors, "kept"));
   centre.tool("topic trim-prefix eu.orders -o 5 --no-confirm");
-  EXPECT(says(eu.attempt("link failback central --topic orders"), 1, {"up to 1 record"}));
-  EXPECT(says(eu.attempt("link failback central --force"), 0, {"up to 1 record"}));
+  EXPECT(says(eu.attempt("link failback central --lossless"), 1, {"has trimmed"}));
+  EXPECT(says(eu.attempt("link failback central"), 0, {"orders.kept-1"}));
+  eu.expect_records("orders.kept-1", Range{4, 5});
   EVENTUALLY(eu.tool("consume orders -o start:end -n 1 -f %o") == "5");
   EXPECT(says(eu.attempt("link failback central --topic orders"), 1, {"already a mirror"}));
 }
@@ -522,8 +518,7 @@ void failback_of_a_copy_that_was_trimmed_after_the_common_end(Site& site) {
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   centre.produce("eu.orders", Range{0, 10});
   centre.tool("topic trim-prefix eu.orders -o 7 --no-confirm");
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
-  EVENTUALLY(says(eu.attempt("link failback central"), 1, {"7 records after COMMON-END", "lost: gap"}));
+  EVENTUALLY(says(eu.attempt("link failback central"), 1, {"offsets 0 to 6", "lost: gap"}));
 }
 
 void failback_cannot_read_the_trims(Site& site) {
@@ -534,20 +529,17 @@ void failback_cannot_read_the_trims(Site& site) {
   centre.expect_records("eu.orders", Range{0, 10});
   centre.tool("link promote eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(eu.attempt("link failback central --dry-run"));
   centre.tool("topic trim-prefix eu.orders -o 4 --no-confirm");
   site.kill(Platform::nodes("central"));
-  EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {"cannot determine", "requires --force"}));
+  EXPECT(says(eu.attempt("link failback central --dry-run"), 0, {"cannot determine"}));
   EXPECT(says(eu.attempt("link failback central"), 1, {"cannot determine", "Nothing was changed"}));
   EXPECT(eu.json("link failback central --dry-run").at(0).at("trimmed_offsets").is_null());
   platform.deploy_unhealthy("eu");
   EVENTUALLY(says(eu.attempt("link failback central"), 1, {"no topic that can", "link is unreachable"}));
   platform.start("central");
-  EVENTUALLY(says(eu.attempt("link failback central"), 1, {"up to 4 records"}));
-  eu.expect_records("orders", Range{0, 10});
-  site.kill(Platform::nodes("central"));
-  EXPECT(says(eu.attempt("link failback central --force"), 0, {"cannot determine"}));
+  EVENTUALLY(eu.attempt("link failback central"));
+  eu.expect_records("orders.kept-1", Range{0, 4});
 }
 
 void failback_of_a_topic_that_was_trimmed_here(Site& site) {
@@ -583,7 +575,6 @@ void topic_is_restored_right_after_its_failback(Site& site) {
   eu.produce("orders", Range{0, 10});
   centre.expect_records("eu.orders", Range{0, 10});
   centre.tool("link promote eu");
-  eu.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(eu.attempt("link failback central"));
   const auto manifests = [&] { return keys_with({platform.id_of("eu"), "/orders/", "topic-"}).size(); };
   const size_t before = manifests();

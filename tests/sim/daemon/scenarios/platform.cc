@@ -81,7 +81,7 @@ void Platform::begin() const {
 void Platform::start(const std::string& name) const {
   site_.start(nodes(name));
   at(name).wait_for_brokers(3);
-  at(name).wait_until_healthy();
+  EVENTUALLY(at(name).attempt("cluster health --brokers-only --timeout 5s"));
 }
 
 void Platform::lose(const std::string& name) const {

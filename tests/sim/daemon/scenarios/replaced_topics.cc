@@ -41,13 +41,11 @@ class Orders : public Platform {
     centre_.tool("link promote eu --topic eu.orders");
     await_promotion(centre_, "eu");
     centre_.produce("eu.orders", next_records());
-    eu_.tool("link create central --source {} --topic eu.orders", site_.address(4));
     EVENTUALLY(eu_.attempt("link failback central"));
     eu_.expect_records("orders", Range{0, count_});
     eu_.tool("link promote central");
     await_promotion(eu_, "central");
     EVENTUALLY(centre_.attempt("link failback eu --topic eu.orders"));
-    eu_.tool("link delete central");
     write();
     for (int node = 1; node <= 6; ++node) EXPECT(!has(site_.log(node), "mirror -> returning"));
   }
@@ -71,7 +69,7 @@ class Orders : public Platform {
     centre_.tool("link promote eu --topic eu.orders");
     await_promotion(centre_, "eu");
     eu_.tool("topic delete orders");
-    eu_.tool("link create central --source {} --topic eu.orders", site_.address(4));
+    eu_.tool("link alter central --source {} --topic eu.orders", site_.address(4));
     eu_.expect_records("eu.orders", Range{0, count_});
     eu_.tool("restore orders --wait");
   }
@@ -313,7 +311,7 @@ void failback_leaves_a_topic_behind(Site& site) {
   centre.tool("link failover eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   eu.tool("topic add-partitions bids -n 1");
-  eu.tool("link create central --source {} --topic eu.orders --topic eu.bids", site.address(4));
+  eu.tool("link alter central --source {} --topic eu.orders --topic eu.bids", site.address(4));
   EVENTUALLY(has(eu.attempt("link failback central --dry-run").output, "orders"));
   EXPECT(says(eu.attempt("link failback central"), 1, {"bids is unchanged", "3 partitions"}));
   centre.produce("eu.orders", Range{0, 10});
@@ -328,7 +326,7 @@ void failback_ignores_topics_that_did_not_fail_over(Site& site) {
   centre.tool("link create more --source {} --topic jobs", site.address(1));
   EVENTUALLY(centre.attempt("topic describe jobs"));
   centre.tool("link failover eu");
-  eu.tool("link create central --source {} --topic eu.orders --topic jobs", site.address(4));
+  eu.tool("link alter central --source {} --topic eu.orders --topic jobs", site.address(4));
   EVENTUALLY(says(eu.attempt("link failback central --dry-run"), 0, {"jobs is unchanged"}));
   EXPECT(says(eu.attempt("link failback central"), 0, {"jobs is unchanged"}));
 }

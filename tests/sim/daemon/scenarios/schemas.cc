@@ -290,6 +290,7 @@ void restored_topic_owns_its_subject(Site& site) {
 
 void replay_compares_keys_by_their_schema(Site& site) {
   site.settings["schema.registry.listen"] = "0.0.0.0:8081";
+  site.settings["schema.registry.id.range"] = "0";
   site.start_alone();
   site.tool("topic create orders");
   EXPECT(
@@ -350,7 +351,6 @@ void second_failover_adopts_new_subjects(Site& site) {
   const Operator region = site.via(Platform::nodes("eu")), centre = site.via(Platform::nodes("central"));
   begin_with_copied_schema(site);
   promote(centre, "eu");
-  region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(region.attempt("link failback central"));
   promote(region, "central");
   EVENTUALLY(centre.attempt("link failback eu"));
@@ -370,7 +370,6 @@ void failback_reports_versions_that_were_never_compared(Site& site) {
   centre.tool("link failover eu");
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   const int in_centre = register_schema(site, 4, "eu.orders-value", 2);
-  region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(number_of_schema(site, 1, in_centre) == 2 && region.attempt("link failback central --dry-run"));
   EXPECT(!has(region.attempt("link failback central --dry-run").errors, "orders-value"));
   const int in_region = register_schema(site, 1, "orders-value", 3);
@@ -398,7 +397,6 @@ void failback_reports_versions_that_outlive_a_deletion(Site& site) {
   for (const char* subject : {"eu.orders-key", "eu.orders-value", "shop.Fee"})
     centre.tool("schema delete {}", subject);
   const int last = register_schema(site, 4, "last", 5);
-  region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(number_of_schema(site, 1, last) == 5 && region.attempt("link failback central --dry-run"));
   const Words warnings = {fmt::format("orders-value keeps version 2 (ID {}) in this cluster", lost),
                           fmt::format("shop.Fee keeps version 1 (ID {}) in this cluster", shared)};
@@ -417,7 +415,6 @@ void failback_reports_a_subject_that_was_deleted_permanently(Site& site) {
   call_registry(site, 4, "DELETE", "/subjects/eu.orders-value");
   call_registry(site, 4, "DELETE", "/subjects/eu.orders-value?permanent=true");
   const int last = register_schema(site, 4, "last", 5);
-  region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(number_of_schema(site, 1, last) == 5 && region.attempt("link failback central --dry-run"));
   EXPECT(says(region.attempt("link failback central"), 0, {"orders-value keeps version 1"}));
 }
@@ -430,7 +427,6 @@ void promotion_reports_versions_that_were_never_compared(Site& site) {
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   EVENTUALLY(has(call_registry(site, 4, "GET", "/subjects").dump(), R"("eu.orders-value")"));  // adopted
   register_schema(site, 1, "orders-value", 2);
-  region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(region.attempt("link failback central"));
   const int late = register_schema(site, 4, "eu.orders-value", 3);
   EVENTUALLY(number_of_schema(site, 1, late) == 3);
@@ -445,7 +441,6 @@ void failover_compares_versions_without_its_source(Site& site) {
   promote(centre, "eu");
   EVENTUALLY(has(call_registry(site, 4, "GET", "/subjects").dump(), R"("eu.orders-value")"));  // adopted
   register_schema(site, 1, "orders-value", 2);
-  region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(region.attempt("link failback central"));
   const int late = register_schema(site, 4, "eu.orders-value", 3);
   EVENTUALLY(number_of_schema(site, 1, late) == 3);
@@ -465,7 +460,6 @@ void failback_reports_subjects_that_it_may_not_compare(Site& site) {
   const Operator region = platform.at("eu");
   promote(platform.at("central"), "eu");
   const int in_centre = register_schema(site, 4, "eu.orders-value", 2);
-  region.tool("link create central --source {} --topic eu.orders", site.address(4));
   EVENTUALLY(number_of_schema(site, 1, in_centre) == 2 && region.attempt("link failback central --dry-run"));
   EXPECT(!has(region.attempt("link failback central --dry-run").errors, "cannot determine"));
   const int of_record = register_schema(site, 4, "com.acme.Order", 3);

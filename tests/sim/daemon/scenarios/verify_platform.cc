@@ -217,7 +217,7 @@ void records_do_not_go_back(Site& site) {
   platform.link() = {{"from", "central"}, {"to", "eu"}, {"flows", back["flows"]}};
   back["bootstrap"] = {site.address(4)};
   std::ofstream("link.json") << back.dump();
-  platform.eu.tool("link create central --file link.json");
+  platform.eu.tool("link alter central --file link.json");
   platform.write({0, 50});
   platform.centre.produce("bids", Range{50, 60});
   platform.arrives(60, 50);
@@ -275,7 +275,6 @@ void mirror_fails_over_and_back(Site& site) {
   EXPECT(platform.is_clean());
   platform.write({100, 130});
   EXPECT(platform.finds({"missing link orders-0 100-129"}));
-  platform.eu.tool("link create central --source {} --topic eu.orders --into orders", site.address(4));
   EVENTUALLY(platform.eu.attempt("link failback central --topic orders"));
   EVENTUALLY(platform.values("eu", "orders").size() == 101);
   EXPECT(platform.is_clean());

@@ -98,7 +98,8 @@ TEST_P(HourlyWriterTest, RegisteredSchema_MakesTypedFieldsUnlessThatIsOff) {
   size_t rows = 0;
   for (const std::string is_on : {"false", "true"}) {
     auto all = hourly();
-    all.insert(all.end(), {"schema.registry.listen=127.0.0.1:0", "tributary.archive.hourly.topics=true,false",
+    all.insert(all.end(), {"schema.registry.listen=127.0.0.1:0", "schema.registry.id.range=0",
+                           "tributary.archive.hourly.topics=true,false",
                            "tributary.archive.hourly.registered.schemas=" + is_on});
     RunningBroker broker(all, archive());
     const schema::Call call{"POST", "/subjects/" + is_on + "-value/versions", kFlight};

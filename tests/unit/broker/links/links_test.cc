@@ -297,6 +297,7 @@ TEST_P(LinksTest, Failback_CutsWhatNeverCameAndFollowsTheNewPrimary) {
   EXPECT_THAT(offsets_in(source_), ElementsAre(0, 1, 2, 3, 4)) << "nothing happens unasked";
   alter(source_, "tributary.mirror.events", record);
   ASSERT_TRUE(eventually([&] { return offsets_in(source_) == std::vector<int64_t>{0, 1, 2}; }));
+  EXPECT_THAT(offsets_in(source_, 0, "events.saved-1"), testing::Not(testing::IsEmpty()));
   EXPECT_EQ(produce(source_client_, events_).error, ErrorCode::kInvalidRequest);
   EXPECT_EQ(produce(client, topic).base_offset, 7);
   EXPECT_TRUE(eventually([&] { return offsets_in(source_) == std::vector<int64_t>{0, 1, 2, 7}; }));

@@ -15,7 +15,7 @@ namespace {
 class RegistryTest : public BrokerTest {
  protected:
   RunningBroker::Overrides with_registry(RunningBroker::Overrides more = {}) const {
-    more.emplace_back("schema.registry.listen=127.0.0.1:0");
+    more.insert(more.end(), {"schema.registry.listen=127.0.0.1:0", "schema.registry.id.range=0"});
     return with(std::move(more));
   }
   static schema::Call registration(const std::string& subject, int size) {

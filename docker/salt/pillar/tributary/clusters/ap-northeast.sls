@@ -14,6 +14,7 @@ tributary:
     ADMIN_PASSWORD: stream:ap-northeast:admin-password
     MONITOR_PASSWORD: stream:ap-northeast:monitor-password
     BIDDER_PASSWORD: stream:ap-northeast:bidder-password
+    LINK_FROM_CENTRAL_PASSWORD: stream:ap-northeast:link-password-from-central
     LINK_TO_CENTRAL_PASSWORD: stream:ap-northeast:link-password-to-central
   secret_files:
     TLS_KEYSTORE: stream:ap-northeast:keystore

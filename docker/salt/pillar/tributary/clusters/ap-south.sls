@@ -14,6 +14,7 @@ tributary:
     ADMIN_PASSWORD: stream:ap-south:admin-password
     MONITOR_PASSWORD: stream:ap-south:monitor-password
     BIDDER_PASSWORD: stream:ap-south:bidder-password
+    LINK_FROM_CENTRAL_PASSWORD: stream:ap-south:link-password-from-central
     LINK_TO_CENTRAL_PASSWORD: stream:ap-south:link-password-to-central
   secret_files:
     TLS_KEYSTORE: stream:ap-south:keystore

@@ -14,6 +14,13 @@ tributary:
     ADMIN_PASSWORD: stream:central:admin-password
     MONITOR_PASSWORD: stream:central:monitor-password
     BILLING_PASSWORD: stream:central:billing-password
+    LINK_TO_AP_NORTHEAST_PASSWORD: stream:central:link-password-to-ap-northeast
+    LINK_TO_AP_SOUTH_PASSWORD: stream:central:link-password-to-ap-south
+    LINK_TO_EU_CENTRAL_PASSWORD: stream:central:link-password-to-eu-central
+    LINK_TO_EU_WEST_PASSWORD: stream:central:link-password-to-eu-west
+    LINK_TO_SA_EAST_PASSWORD: stream:central:link-password-to-sa-east
+    LINK_TO_US_EAST_PASSWORD: stream:central:link-password-to-us-east
+    LINK_TO_US_WEST_PASSWORD: stream:central:link-password-to-us-west
     LINK_FROM_AP_NORTHEAST_PASSWORD: stream:central:link-password-from-ap-northeast
     LINK_FROM_AP_SOUTH_PASSWORD: stream:central:link-password-from-ap-south
     LINK_FROM_EU_CENTRAL_PASSWORD: stream:central:link-password-from-eu-central

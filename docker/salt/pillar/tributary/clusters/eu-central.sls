@@ -14,6 +14,7 @@ tributary:
     ADMIN_PASSWORD: stream:eu-central:admin-password
     MONITOR_PASSWORD: stream:eu-central:monitor-password
     BIDDER_PASSWORD: stream:eu-central:bidder-password
+    LINK_FROM_CENTRAL_PASSWORD: stream:eu-central:link-password-from-central
     LINK_TO_CENTRAL_PASSWORD: stream:eu-central:link-password-to-central
   secret_files:
     TLS_KEYSTORE: stream:eu-central:keystore

@@ -14,6 +14,7 @@ tributary:
     ADMIN_PASSWORD: stream:eu-west:admin-password
     MONITOR_PASSWORD: stream:eu-west:monitor-password
     BIDDER_PASSWORD: stream:eu-west:bidder-password
+    LINK_FROM_CENTRAL_PASSWORD: stream:eu-west:link-password-from-central
     LINK_TO_CENTRAL_PASSWORD: stream:eu-west:link-password-to-central
   secret_files:
     TLS_KEYSTORE: stream:eu-west:keystore

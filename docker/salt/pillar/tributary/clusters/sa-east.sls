@@ -14,6 +14,7 @@ tributary:
     ADMIN_PASSWORD: stream:sa-east:admin-password
     MONITOR_PASSWORD: stream:sa-east:monitor-password
     BIDDER_PASSWORD: stream:sa-east:bidder-password
+    LINK_FROM_CENTRAL_PASSWORD: stream:sa-east:link-password-from-central
     LINK_TO_CENTRAL_PASSWORD: stream:sa-east:link-password-to-central
   secret_files:
     TLS_KEYSTORE: stream:sa-east:keystore

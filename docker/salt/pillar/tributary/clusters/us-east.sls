@@ -14,6 +14,7 @@ tributary:
     ADMIN_PASSWORD: stream:us-east:admin-password
     MONITOR_PASSWORD: stream:us-east:monitor-password
     BIDDER_PASSWORD: stream:us-east:bidder-password
+    LINK_FROM_CENTRAL_PASSWORD: stream:us-east:link-password-from-central
     LINK_TO_CENTRAL_PASSWORD: stream:us-east:link-password-to-central
   secret_files:
     TLS_KEYSTORE: stream:us-east:keystore

@@ -14,6 +14,7 @@ tributary:
     ADMIN_PASSWORD: stream:us-west:admin-password
     MONITOR_PASSWORD: stream:us-west:monitor-password
     BIDDER_PASSWORD: stream:us-west:bidder-password
+    LINK_FROM_CENTRAL_PASSWORD: stream:us-west:link-password-from-central
     LINK_TO_CENTRAL_PASSWORD: stream:us-west:link-password-to-central
   secret_files:
     TLS_KEYSTORE: stream:us-west:keystore

@@ -1,0 +1,130 @@
+#include "cut_offsets.h"
+
+#include <fmt/format.h>
+
+namespace tributary::group {
+namespace {
+
+std::string why_unwritten(const Group& group, ErrorCode error) {
+  if (error == ErrorCode::kNone) return {};
+  return fmt::format("the offsets of group {:?} cannot be lowered yet: {}", group.id,
+                     wire::error_name(error));
+}
+
+ErrorCode first_error(ErrorCode error, const StateSteps& steps) {
+  for (const StateStep& step : steps)
+    if (error == ErrorCode::kNone) error = step.outcome.error;
+  return error;
+}
+
+}  // namespace
+
+// Without a leader epoch, nothing in a commit tells old records from new ones. Members of a group have been
+// fenced. Any other consumer is suspected for as long as it keeps the connection that it had at the cut.
+void lower_late_commit(const PartitionCut& cut, const RequestInfo& info,
+                       const wire::OffsetCommitRequest& request, CommittedOffset& commit) {
+  const bool may_be_unaware =
+      !commit.is_copied && request.generation_id_or_member_epoch < 0 && info.connected_ms < cut.settled_ms;
+  const bool is_old =
+      commit.leader_epoch == kNoLeaderEpoch ? may_be_unaware : commit.leader_epoch <= cut.epoch;
+  if (commit.offset <= cut.common || !(cut.is_open || (is_old && commit.offset <= cut.end))) return;
+  commit.offset = cut.common;
+  commit.leader_epoch = kNoLeaderEpoch;
+}
+
+std::optional<Offset> CutOffsets::cut_below(const std::vector<std::string>& topics, const TopicPartition& key,
+                                            Offset offset) const {
+  if (!std::ranges::binary_search(topics, key.topic)) return std::nullopt;
+  const auto cut = groups_.environment().cut_of(key.topic, key.partition);
+  return cut && cut->is_open && cut->common < offset ? std::optional(cut->common) : std::nullopt;
+}
+
+// A transaction's offsets cannot be changed. But those that arrive from now on are lowered, so the wait ends.
+void CutOffsets::lower(Group& group, const std::vector<std::string>& topics, bool fences,
+                       const Coordinator::Lowered& done) {
+  if (group.type() == GroupType::kShare) return lower_share_group(group, topics, done);
+  if (fences) fence_readers(group, topics);
+  for (const auto& [producer, pending] : group.transactional_offsets) {
+    for (const auto& [key, commit] : pending) {
+      if (cut_below(topics, key, commit.offset))
+        return done(
+            fmt::format("waiting for the open transaction with an offset of group {:?} in {}-{}; "
+                        "'tributary txn list' shows it",
+                        group.id, key.topic, key.partition));
+    }
+  }
+  std::vector<Record> records;
+  for (auto& [key, commit] : group.offsets) {
+    const auto common = cut_below(topics, key, commit.offset);
+    if (!common) continue;
+    groups_.environment().report(
+        fmt::format("group {:?} is rewound from offset {} to {} of {}-{} by a failback", group.id,
+                    commit.offset, *common, key.topic, key.partition));
+    commit.offset = *common;
+    commit.leader_epoch = kNoLeaderEpoch;
+    commit.order = groups_.next_order();
+    records.push_back(offset_commit_record(group.id, key, commit));
+  }
+  // If the group is not ready afterwards, an earlier batch has failed.
+  const auto finish = [&group, done](ErrorCode error) {
+    const bool is_in_doubt = error == ErrorCode::kNone && !group.ready();
+    done(why_unwritten(group, is_in_doubt ? ErrorCode::kCoordinatorLoadInProgress : error));
+  };
+  records.empty() ? groups_.when_visible(group, finish)
+                  : groups_.append_in_pieces(group, std::move(records), finish);
+}
+
+// A member may have read further than it has committed. When it joins again, it begins at the group's offset.
+// Only Java has streams groups, and its consumers notice a truncation by themselves.
+void CutOffsets::fence_readers(Group& group, const std::vector<std::string>& topics) {
+  const auto subscribed = group.classic.subscribed_topics();
+  const auto reads = [&](const std::string& topic) {
+    if (group.modern) return group.type() == GroupType::kConsumer && group.modern->reads(topic);
+    return subscribed ? subscribed->contains(topic) : group.classic.is_consumer();
+  };
+  if (!group.has_members() || std::ranges::none_of(topics, reads)) return;
+  std::vector<std::string> ids;
+  if (group.modern)
+    for (const auto& [id, member] : group.modern->members()) ids.push_back(member->id);
+  for (const auto& [id, member] : group.classic.members()) ids.push_back(member->id);
+  wire::LeaveGroupRequest request;
+  for (const std::string& id : ids) request.members.emplace_back().member_id = id;
+  groups_.environment().report(
+      fmt::format("the members of group {:?} must join again after a failback", group.id));
+  modern_.leave(group, {.version = wire::LeaveGroupRequest::kMaxVersion, .client_id = {}, .client_host = {}},
+                request, [](const wire::LeaveGroupResponse&) {});
+}
+
+// A share group may have acknowledged records that are cut although its start offset is lower. So it always
+// gets a new state.
+void CutOffsets::lower_share_group(Group& group, const std::vector<std::string>& topics,
+                                   const Coordinator::Lowered& done) {
+  StateSteps questions;
+  for (const Slot& slot : ModernMembership::as<ShareGroup>(group)->initialized()) {
+    const std::string topic(groups_.environment().topic_name(slot.source));
+    if (cut_below(topics, {topic, slot.partition}, INT64_MAX))
+      questions.push_back({{share::Verb::kSummarize, {group.id, slot.source, slot.partition}}});
+  }
+  if (questions.empty()) return done({});
+  if (group.state_work) return done(why_unwritten(group, ErrorCode::kCoordinatorLoadInProgress));
+  shares_.run(group, std::move(questions), [this, &group, done](ErrorCode error, const StateSteps& steps) {
+    error = first_error(error, steps);
+    error == ErrorCode::kNone ? reset_share_group(group, steps, done) : done(why_unwritten(group, error));
+  });
+}
+
+void CutOffsets::reset_share_group(Group& group, const StateSteps& summaries,
+                                   const Coordinator::Lowered& done) {
+  const Environment& environment = groups_.environment();
+  std::map<Slot, Offset> starts;
+  for (const StateStep& step : summaries) {
+    const auto cut = environment.cut_of(environment.topic_name(step.slot().source), step.slot().partition);
+    if (cut && cut->is_open) starts[step.slot()] = std::min(step.outcome.state.start, cut->common);
+  }
+  shares_.run(group, ModernMembership::as<ShareGroup>(group)->begin_reset(starts),
+              [&group, done](ErrorCode error, const StateSteps& steps) {
+                done(why_unwritten(group, first_error(error, steps)));
+              });
+}
+
+}  // namespace tributary::group
