@@ -1,7 +1,7 @@
 import { useEffect, useRef } from "react";
 import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
-import { Link, LinkPartition } from "../api/schema";
+import { FailbackProgress, Link, LinkPartition } from "../api/schema";
 import { href } from "../app/route";
 import { ChangeButton } from "../change/ChangeButton";
 import { capital, integer, seconds, sentence, UNKNOWN } from "../text/format";
@@ -15,7 +15,7 @@ import { Card, Panel } from "../ui/Panel";
 import { Column, Table } from "../ui/Table";
 import { TopicLink } from "../ui/View";
 import { AuditNotice } from "./audit";
-import { CancelPromotion, ChangeLink, DeleteLink, LinkAction } from "./dialogs";
+import { CancelPromotion, ChangeLink, DeleteLink, FailBack, HandOver, LinkAction } from "./dialogs";
 import { flowsOf, Flow, isDone, isLocal, isPromoted, lagOf, LinkState, toneOf } from "./link";
 
 const isStuck = ({ state }: LinkPartition) => state === "failed" || state === "stalled";
@@ -36,6 +36,18 @@ const PARTITIONS: Column<LinkPartition>[] = [
 ];
 
 const REASON: Column<LinkPartition> = { title: "Reason", look: "prose", cell: ({ reason }) => sentence(reason ?? "") };
+
+const FAILBACKS: Column<FailbackProgress>[] = [
+  { title: "Failback of", cell: ({ topic }) => <TopicLink topic={topic} /> },
+  { title: "Step", cell: ({ step }) => <LinkState state={step} /> },
+  { title: "Saved in", cell: ({ saved_topic }) => saved_topic && <TopicLink topic={saved_topic} /> },
+  {
+    title: "Older records in",
+    look: "minor",
+    cell: ({ kept_topic }) => kept_topic && <TopicLink topic={kept_topic} />,
+  },
+  { title: "Progress", look: "prose", cell: ({ waits_for }) => sentence(waits_for) },
+];
 
 function Flows({ link }: { link: Link }) {
   const { partitions } = link;
@@ -98,11 +110,12 @@ function countMirrors(link: Link): number {
 }
 
 function Actions({ link }: { link: Link }) {
-  const { name, state, partitions } = link;
+  const { name, state, partitions, can_fail_back = [], can_hand_over = [] } = link;
   const button = (action: LinkAction, text: string) => (
     <ChangeButton onClick={() => openDialog(<ChangeLink name={name} action={action} />)}>{text}</ChangeButton>
   );
-  const hasMirrors = state === "deleted" || flowsOf(link).some(({ mode }) => mode !== "gather");
+  const hasMirrors =
+    state === "deleted" || countMirrors(link) > 0 || flowsOf(link).some(({ mode }) => mode !== "gather");
   const isHeld = state === "paused" || partitions.some((one) => one.state === "paused");
   const promoting = [...new Set(partitions.filter((one) => one.is_promoting).map(({ topic }) => topic))];
   if (name.startsWith("@")) return null;
@@ -117,6 +130,12 @@ function Actions({ link }: { link: Link }) {
       )}
       {hasMirrors && state !== "deleted" && button("promote", "Promote")}
       {hasMirrors && button("failover", "Fail over")}
+      {can_fail_back.length > 0 && (
+        <ChangeButton onClick={() => openDialog(<FailBack name={name} />)}>Fail back</ChangeButton>
+      )}
+      {can_hand_over.length > 0 && (
+        <ChangeButton onClick={() => openDialog(<HandOver name={name} />)}>Hand over</ChangeButton>
+      )}
       {state !== "deleted" && (
         <ChangeButton onClick={() => openDialog(<DeleteLink name={name} mirrors={countMirrors(link)} />)}>
           Delete
@@ -128,7 +147,7 @@ function Actions({ link }: { link: Link }) {
 
 function Details({ link }: { link: Link }) {
   const listing = useListing();
-  const { state, reason, partitions, refused_topics } = link;
+  const { state, reason, partitions, refused_topics, failbacks = [] } = link;
   const stuck = partitions.filter(isStuck);
   return (
     <>
@@ -155,6 +174,7 @@ function Details({ link }: { link: Link }) {
         title="Topics that are not copied, or only in part"
         lines={refused_topics.map((one) => `${one.topic}: ${one.reason}`)}
       />
+      {failbacks.length > 0 && <Table label="Failbacks" rows={failbacks} columns={FAILBACKS} />}
       <Flows link={link} />
       <div className="subhead">
         <h3>Partitions</h3>

@@ -143,6 +143,34 @@ export const tests = {
     }
   },
 
+  async "fails over, saves the region's last record, and hands the topic back"({ stage, cluster, open }) {
+    const west = await startCluster(stage);
+    await createOrders(west, "drill", 5);
+    await createLink(cluster, west, "west", [{ topics: ["drill"], into: "{link}.{topic}" }]);
+    await arrives(cluster, "west.drill", 5);
+    await cluster.tool("link", "pause", "west");
+    await becomes(() => stateOf(cluster, "west"), "paused");
+    await west.produce("drill", ["only in the west"]);
+    const choose = async (page, verb, name, summary) => {
+      await press(page, verb);
+      await shows(dialog(page), summary);
+      await fill(page, { [`Type ${name} to confirm`]: name });
+      await apply(page, verb);
+    };
+    const there = await open(cluster.url("map?link=west"));
+    await choose(there, "Fail over", "west", "writable now");
+    await cluster.tool("link", "resume", "west");
+    await createLink(west, cluster, "centre", [{ topics: ["west.drill"] }]);
+    const here = await open(west.url("map?link=centre"));
+    await choose(here, "Fail back", "centre", "First save 1 record that only this cluster has in drill.saved-1");
+    await shows(row(table(here, "Failbacks"), "drill.saved-1"), "Done");
+    assert.deepEqual(await west.values("drill.saved-1"), ["only in the west"]);
+    await choose(there, "Hand over", "west", "End the writes to 1 topic");
+    await shows(table(here, "Partitions of the link"), "Promoted");
+    await west.produce("drill", ["back in the west"]);
+    await arrives(cluster, "west.drill", 6);
+  },
+
   async "a new link copies a topic again that was promoted and deleted"({ cluster, source }) {
     await createOrders(source, "second-life", 5);
     const mirror = async () => {
