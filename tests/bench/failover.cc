@@ -1,8 +1,8 @@
-// failover --bootstrap HOST:PORT,... --topic NAME [--interval-us U] [--set NAME=VALUE]...: writes to every
-// partition with acks=all, one record after another, until standard input ends. Then prints how many records
-// were acknowledged, how many failed, and the longest time that any partition took none, in milliseconds. For
-// each line of input it does so as soon as every partition has taken another record, and measures anew from
-// there.
+// failover --bootstrap HOST:PORT,... --topic NAME [--interval-us U] [--label TEXT] [--set NAME=VALUE]...:
+// writes to every partition with acks=all, one record after another, until standard input ends. Then prints
+// how many records were acknowledged, how many failed, and the longest time that any partition took none, in
+// milliseconds. For each line of input it does so as soon as every partition has taken another record, and
+// measures anew from there. The value of a record is the label and its number.
 #include <librdkafka/rdkafka.h>
 #include <poll.h>
 #include <unistd.h>
@@ -92,7 +92,7 @@ bool take_input(Counts& counts) {
   return true;
 }
 
-int run(const std::string& bootstrap, const std::string& topic, int interval_us,
+int run(const std::string& bootstrap, const std::string& topic, const std::string& label, int interval_us,
         const std::vector<std::string>& settings) {
   Counts counts;
   rd_kafka_conf_t* conf = rd_kafka_conf_new();
@@ -122,7 +122,7 @@ int run(const std::string& bootstrap, const std::string& topic, int interval_us,
   };
   for (long i = 0; take_input(counts) && !has_given_up(); ++i) {
     const auto partition = static_cast<int32_t>(i % static_cast<long>(counts.partitions.size()));
-    std::string value = std::to_string(i);
+    std::string value = label + std::to_string(i);
     if (rd_kafka_produce(topic_handle, partition, RD_KAFKA_MSG_F_COPY, value.data(), value.size(), nullptr, 0,
                          nullptr) != 0)
       counts.fail(rd_kafka_last_error());
@@ -142,17 +142,18 @@ int run(const std::string& bootstrap, const std::string& topic, int interval_us,
 }  // namespace
 
 int main(int argc, char** argv) {
-  std::string bootstrap = "127.0.0.1:9092", topic = "failover";
+  std::string bootstrap = "127.0.0.1:9092", topic = "failover", label;
   int interval_us = 1000;
   std::vector<std::string> settings;
   for (int i = 1; i + 1 < argc; i += 2) {
     if (std::strcmp(argv[i], "--bootstrap") == 0) bootstrap = argv[i + 1];
     if (std::strcmp(argv[i], "--topic") == 0) topic = argv[i + 1];
+    if (std::strcmp(argv[i], "--label") == 0) label = argv[i + 1];
     if (std::strcmp(argv[i], "--interval-us") == 0) interval_us = std::atoi(argv[i + 1]);
     if (std::strcmp(argv[i], "--set") == 0) settings.emplace_back(argv[i + 1]);
   }
   try {
-    return run(bootstrap, topic, interval_us, settings);
+    return run(bootstrap, topic, label, interval_us, settings);
   } catch (const std::exception& error) {
     std::fprintf(stderr, "failover: %s\n", error.what());
     return 1;

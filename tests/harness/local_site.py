@@ -101,6 +101,12 @@ class Site:
         return ["-X", ",".join(self.addresses(cluster, self.ports.clients)), "--user", user,
                 "--password-file", str(self.secret(cluster, f"{user}-password")), "--tls-ca", str(self.secret(cluster, "truststore"))]
 
+    def stand_in_login(self, region: str) -> list[str]:
+        """The region's bidder in the centre, with its own password."""
+        login = self.login(CENTRE, f"bidder@{region}")
+        login[login.index("--password-file") + 1] = str(self.secret(region, "bidder-password"))
+        return login
+
     def console(self, cluster: str) -> str:
         return f"https://{self.addresses(cluster, self.ports.admin)[0]}/"
 

@@ -16,12 +16,13 @@ Numbers = collections.Counter[int]
 
 
 class Bidder:
-    """Sends numbered records to a region, until it is stopped."""
+    """Sends numbered records to a region, until it is stopped. A stand-in sends only the orders, to their copy in the centre."""
 
-    def __init__(self, site: Site, region: str, rate: float, first: int = 0) -> None:
+    def __init__(self, site: Site, region: str, rate: float, first: int = 0, stands_in: bool = False) -> None:
         self.index, self.rate, self.first, self.next = site.regions.index(region), rate, first, first
-        command = [*DIES_WITH_US, BIN / "tributary", *site.login(region, "bidder"), "produce", "-f", r"%t %d %v\n",
-                   "--delivery-timeout", "10m"]
+        self.stands_in, self.orders = stands_in, f"{region}.orders" if stands_in else "orders"
+        login = site.stand_in_login(region) if stands_in else site.login(region, "bidder")
+        command = [*DIES_WITH_US, BIN / "tributary", *login, "produce", "-f", r"%t %d %v\n", "--delivery-timeout", "10m"]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, text=True)
         self.stopped = threading.Event()
         self.thread = threading.Thread(target=self.send, daemon=True)
@@ -30,7 +31,7 @@ class Bidder:
     def lines(self, number: int) -> str:
         event = "loss" if number % ONE_WIN_IN else "win"
         record = f'{int(time.time() * 1000) - AGE_MS} {{"region":{self.index},"number":{number},"event":"{event}"}}\n'
-        return f"bids {record}" + (f"orders {record}" if event == "win" else "")
+        return ("" if self.stands_in else f"bids {record}") + (f"{self.orders} {record}" if event == "win" else "")
 
     def send(self) -> None:
         assert self.process.stdin
