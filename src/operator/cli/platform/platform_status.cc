@@ -105,6 +105,9 @@ void show_platform(Output& out, const std::vector<ClusterState>& states, bool is
                   platform_cell(row["topics"]), platform_cell(row["spare_racks"]), state.archive});
     warnings += warning_lines(state);
     for (const LinkStatus& link : state.links) {
+      const bool only_waits_for_failback =
+          !state.described->copies_from.contains(link.name) && link.definition.contains("failback");
+      if (only_waits_for_failback && link.state == "running" && link.lag().value_or(0) == 0) continue;
       Json& line = json["links"].emplace_back(summary_json(link));
       line["to"] = name;
       links.add({link.name, name, link.state, platform_cell(line["partitions"]), platform_cell(line["lag"]),

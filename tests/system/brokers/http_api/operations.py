@@ -227,7 +227,11 @@ def links(cluster: Cluster) -> None:
     region.ask("PUT links/back", bootstrap=[cluster[2].address], flows=[{"topics": ["orders"]}], metadata_refresh_ms=200)
     eventually("the link has seen the topic", lambda: region.ask("GET links/back")["refused_topics"])
     cuts = region.change("POST links/back/failback", region.watch("topics/orders", "end_offset"))
-    assert values_of(cuts, ("common_end", "cut_offsets")) == [10, 2]
+    assert values_of(cuts, ("common_end", "cut_offsets", "saved_topic")) == [10, 2, "orders.saved-1"]
+    centre.ask("PUT links/eu", bootstrap=[cluster[1].address], failback=["orders"], metadata_refresh_ms=200)
+    eventually("the link has seen the mirror", lambda: centre.ask("GET links/eu")["can_hand_over"] == ["orders"])
+    region.ask("POST links/back/promote", handover=True)
+    centre.change("POST links/eu/handover", lambda: state_of(region, "back", "orders") == "promoted")
 
 
 def archive(cluster: Cluster) -> None:
