@@ -95,16 +95,37 @@ class Mirrors final : public Workload {
     return are_promoted;
   }
 
+  Complaint find_unsaved(const Contents& before, const Contents& after) const {
+    std::set<uint64_t> readable;
+    for (const auto& [name, partitions] : after)
+      for (const Seen& seen : partitions | std::views::join) readable.insert(seen.id);
+    for (const auto& [name, partitions] : before) {
+      for (const std::vector<Seen>& records : partitions) {
+        for (const auto& [key, id] : essence_of(day_.ledger.topic(name), records))
+          if (!readable.contains(id)) return fmt::format("the failback has not saved the record {} of {}", id, name);
+      }
+    }
+    return {};
+  }
+
   void fail_back() {
     Words topics = topic_names(day_);
     std::erase(topics, "clicks");  // its records expire meanwhile
     const Cluster& region = day_.region;
     day_.insist(region, "link create back --source {} --topic {} {}", centre_.bootstrap(),
                 fmt::join(topics, " --topic "), day_.has(Feature::kTls) ? "--credentials admin" : "");
-    day_.insist(region, "link failback back");
+    Result<Contents> before = fail(Errc::kIo, "");
+    day_.eventually("stalled", [&] { return (before = read_topics(region, topics)) ? "" : before.error().message; });
+    const Json cuts = day_.insist(region, "link failback back --output json").json();
+    Words readable = topics;
+    for (const Json& cut : cuts) {
+      for (const char* side : {"saved_topic", "kept_topic"})
+        if (cut[side].is_string() && std::ranges::count(readable, cut[side]) == 0) readable.push_back(cut[side]);
+    }
     day_.eventually("lost", [&] {
-      const auto theirs = read_topics(centre_, topics), own = read_topics(region, topics);
+      const auto theirs = read_topics(centre_, topics), own = read_topics(region, readable);
       if (!theirs || !own) return (theirs ? own : theirs).error().message;
+      if (const Complaint lost = find_unsaved(*before, *own); !lost.empty()) return lost;
       for (const auto& [name, partitions] : *theirs) {
         for (size_t i = 0; i < partitions.size(); ++i) {
           if (essence_of(day_.ledger.topic(name), partitions[i]) !=
