@@ -72,7 +72,7 @@ start_offset end_offset message`))
 `quota` (`entity name value`), `acl` ({Rule})
 `restore` | array of {RestoredTopic}; with `--wait` also `records records_exact transactions_in_doubt`
 `group restore` | array of `group topic partition offset error`
-`platform failover`, `failback` | array of `old_topic new_topic state saved_records saved_topic`
+`platform failover`, `failback` | array of `old_topic new_topic state saved_records saved_topic saved_cluster`
 `platform leftovers` | one object per line, as for `consume`
 `platform recover` | `cluster_id`, `topics` (as for `restore`), `partitions` (`topic partition end_offset archived_until`, `later_copies` \
 (`cluster topic end_offset`)), `deleted_topics unarchived_topics`

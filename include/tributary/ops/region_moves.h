@@ -22,7 +22,7 @@ struct MovedTopic {
   std::string from, to;  // its names in the two clusters
   std::string state;
   std::optional<int64_t> saved_records = {};
-  std::string saved_topic = {};
+  std::string saved_topic = {}, saved_cluster = {};
 };
 Json to_json(const MovedTopic& topic);
 

@@ -13,9 +13,9 @@ void ShardLinks::set_doubts(const WriteDoubts& doubts) {
 std::optional<WriteBlock> ShardLinks::block_of(const std::string& topic) const {
   const link::FailbackOrder* order = failbacks_->order_of(topic);
   if (order != nullptr && !order->replaced_by.empty())
-    return WriteBlock{
-        true, fmt::format("{} has failed over: write to {} in the cluster that link {} copies from", topic,
-                          order->replaced_by, order->link)};
+    return WriteBlock{true, fmt::format("{} has failed over: write to {} in the cluster that link {} copies "
+                                        "from, until a failback has returned it",
+                                        topic, order->replaced_by, order->link)};
   if (order != nullptr && order->blocks_writes())
     return WriteBlock{
         false, fmt::format("{} is blocked by a failback, which is about to turn it into a mirror", topic),

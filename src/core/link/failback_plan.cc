@@ -267,13 +267,25 @@ class TopicFailback {
     store(*order.record);
   }
 
+  // A replica that returned with its old records could be elected, and would bring them back.
+  std::string why_not_cut(int32_t partition) const {
+    for (const NodeId replica : topic_->partitions[static_cast<size_t>(partition)].replicas) {
+      if (const auto broker = here_.image.find_broker(replica); !broker || broker->fenced)
+        return fmt::format(
+            "broker {0} is down, and has a replica of partition {1} to truncate. Start or replace it, or run "
+            "'tributary broker decommission {0}'",
+            raw(replica), partition);
+    }
+    return fmt::format("waiting for all replicas of partition {} to truncate their logs", partition);
+  }
+
   // Returns null until every leader has done what it may. False: some have records that are not saved.
   std::optional<bool> are_all_cut() {
     bool all = true;
     for (int32_t i = 0; i < partitions(); ++i) {
       const auto* row = LeaderRows::find(rows_.returning, name_, i);
       if (row == nullptr || !(row->is_cut || row->is_unsaved)) {
-        wait_for(fmt::format("waiting for all replicas of partition {} to truncate their logs", i));
+        wait_for(why_not_cut(i));
         return std::nullopt;
       }
       all &= row->is_cut;

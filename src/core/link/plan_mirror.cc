@@ -225,6 +225,9 @@ void Planner::offer_return(const PlannedTopic& planned, const control::TopicImag
   }
   counterparts_.emplace(topic.name, &there);
   const Direction direction = direction_of(planned, topic);
+  if (direction == Direction::kYields && there.mirror && there.mirror->state == MirrorTopicState::kPromoted &&
+      there.mirror->replaces)
+    successors_.emplace(topic.name, planned.topic);
   if (direction == Direction::kLeads)
     return no(
         fmt::format("it has replaced {} of the source, so it has the newer records. Fail back in the "
@@ -233,8 +236,8 @@ void Planner::offer_return(const PlannedTopic& planned, const control::TopicImag
   if (direction == Direction::kInDoubt && there.order && there.order->is_running())
     return no("the source's topic is failing back to this one");
   if (there.partitions.size() < topic.partitions.size())
-    return no(fmt::format("it has {} partitions here, but only {} at the source", topic.partitions.size(),
-                          there.partitions.size()));
+    return no(fmt::format("it has {} partitions here, but only {} at the source; add partitions to {} there",
+                          topic.partitions.size(), there.partitions.size(), planned.topic));
   MirrorTopic record = record_for(planned, {});
   record.state = MirrorTopicState::kReturning;
   if (here_.is_archived(topic.name)) record.own_id = topic.id;

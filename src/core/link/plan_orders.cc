@@ -75,14 +75,6 @@ void Planner::receive_handover(const PlannedTopic& planned, MirrorTopic& record)
   record.replaces = true;
 }
 
-// Returns the source's topic if it has taken the place of this one.
-std::string Planner::successor_of(const std::string& topic) const {
-  const auto offer = plan_.returns.find(topic);
-  if (offer == plan_.returns.end() || !offer->second || !offer->second->reason.empty()) return {};
-  const std::optional<MirrorTopic>& copy = counterparts_.at(topic)->mirror;
-  return copy && copy->state == MirrorTopicState::kPromoted && copy->replaces ? offer->second->topic : "";
-}
-
 FailbackOrder Planner::give_handover(const std::string& topic, FailbackOrder order) {
   const auto found = counterparts_.find(topic);
   const SourceTopic* there = found == counterparts_.end() ? nullptr : found->second;
@@ -122,7 +114,7 @@ void Planner::follow_order(const std::string& topic, const FailbackOrder& stored
   FailbackOrder order = stored;
   // The giver of a hand-over has stopped writing by itself.
   if (counterparts_.contains(topic) && !(order.is_handover && order.is_closed()))
-    order.replaced_by = successor_of(topic);
+    order.replaced_by = successors_.contains(topic) ? successors_.at(topic) : "";
   if (!order.replaced_by.empty()) plan_.replaced.insert(topic);
   if (order.is_running() && !order.record)
     order = order.is_handover ? give_handover(topic, order) : with_way_back(topic, order);

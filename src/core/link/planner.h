@@ -60,7 +60,6 @@ class Planner {
   void note_trims(const PlannedTopic& planned, const MirrorTopic& record, bool is_in_doubt);
   void hurry(std::chrono::milliseconds pause);
   void receive_handover(const PlannedTopic& planned, MirrorTopic& record);
-  std::string successor_of(const std::string& topic) const;
   FailbackOrder give_handover(const std::string& topic, FailbackOrder order);
   FailbackOrder with_way_back(const std::string& topic, FailbackOrder order);
   void follow_order(const std::string& topic, const FailbackOrder& stored);
@@ -110,6 +109,8 @@ class Planner {
   std::set<std::string> planned_;                           // names here, whatever came of them
   std::map<std::string, GatherLayout> layouts_;             // to write, by topic
   std::map<std::string, const SourceTopic*> counterparts_;  // of the writable topics here
+  std::map<std::string, std::string>
+      successors_;  // those of them that have replaced these, by their names there
   Plan plan_;
 };
 

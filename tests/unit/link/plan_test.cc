@@ -393,7 +393,8 @@ TEST_F(PlanTest, TopicThatTheSourceHasMadeItsOwn_CanGoBack) {
   EXPECT_THAT(offer_for(copied).error().message, testing::HasSubstr("copied another topic"));
   copied.topic_id = test_id(50);
   source_.topics["t"].partitions.pop_back();
-  EXPECT_EQ(offer_for(copied).error().message, "it has 2 partitions here, but only 1 at the source");
+  EXPECT_EQ(offer_for(copied).error().message,
+            "it has 2 partitions here, but only 1 at the source; add partitions to t there");
 }
 
 TEST_F(PlanTest, Returning_IsNotFed) {

@@ -33,11 +33,15 @@ Result<const platform::Cluster*> find_central(const platform::Description& descr
                   options.central.empty() ? "the links mirror" : options.central + " mirrors", region.title));
 }
 
-void print_moved_topics(Session& session, const std::vector<MovedTopic>& topics) {
+void print_moved_topics(Session& session, const std::vector<MovedTopic>& topics, const std::string& region) {
   if (session.out.json()) return session.out.print_json(to_json(topics));
   Table table({"OLD-TOPIC", "NEW-TOPIC", "STATE", "SAVED-RECORDS", "SAVED-IN"});
-  for (const MovedTopic& one : topics)
-    table.add({one.from, one.to, one.state, cell_of(one.saved_records), cell_of(one.saved_topic)});
+  for (const MovedTopic& one : topics) {
+    const std::string elsewhere =
+        one.saved_cluster.empty() || one.saved_cluster == region ? "" : " in " + one.saved_cluster;
+    table.add(
+        {one.from, one.to, one.state, cell_of(one.saved_records), cell_of(one.saved_topic + elsewhere)});
+  }
   session.out.print(table);
 }
 
@@ -73,7 +77,7 @@ Status move_region(Session& session, const PlatformMoveOptions& options, Move mo
                             options.dry_run,
                             options.handover,
                             options.force});
-  if (topics) print_moved_topics(session, *topics);
+  if (topics) print_moved_topics(session, *topics, region->name);
   there.report.pass_footnotes();
   TRIBUTARY_TRY(topics);
   if (there.report.failed() || session.report.failed())

@@ -163,7 +163,7 @@ Result<std::string> DeliveryFaults::explain_mirror(const std::string& topic) {
   TRIBUTARY_ASSIGN(const std::string text,
                    read_config(cluster_, {ConfigResource::Type::kBroker, ""}, mirror_key(topic)));
   const Json mirror = read_json<Json>(text);
-  if (!mirror.is_object()) return std::string();
+  if (!mirror.is_object() || mirror.value("state", "") == "promoted") return std::string();
   return fmt::format(
       "the topic is a mirror that only link {} writes to; "
       "'link promote' or 'link failover' makes it writable",

@@ -166,6 +166,7 @@ std::string describe_failbacks(Session& session, const std::string& name) {
   }
   if (const auto lag = link->lag(); lag > 0)
     return fmt::format("link {} is catching up: {} left", name, number_of(*lag, "offset"));
+  if (link->state == "running" && link->reason.empty()) return "waiting for the other cluster's next step";
   return fmt::format("link {} is {}{}{}", name, link->state, link->reason.empty() ? "" : ": ", link->reason);
 }
 

@@ -11,8 +11,9 @@ namespace {
 Result<Offset> offset_in(const OffsetList& list, const PartitionId& id, std::string_view which) {
   const auto found = list.find(id);
   if (found != list.end() && found->second.error == wire::ErrorCode::kNone) return found->second.offset;
-  return fail(Errc::kBusy,
-              fmt::format("{} partition {}: the {} offset is unknown", id.first, id.second, which));
+  return fail(Errc::kBusy, fmt::format("{} partition {}: the {} offset is unknown, because its leader does "
+                                       "not answer; see 'tributary cluster health'",
+                                       id.first, id.second, which));
 }
 
 Offset entry_of(const std::vector<Offset>& offsets, int32_t partition) {

@@ -115,7 +115,7 @@ Status check_lossless(const std::vector<FailbackCut>& cuts) {
                              : tail.keeps_some() ? "records that the other cluster has trimmed"
                                                  : "";
     if (!what.empty())
-      return fail(Errc::kDenied,
+      return fail(Errc::kExists,
                   fmt::format("{}-{} has {}, so --lossless has changed nothing. Without it, the "
                               "failback saves such records in another topic",
                               cut.topic, tail.partition, what));
@@ -239,8 +239,10 @@ Result<std::optional<LinkChanges>> link_hand_over(Session& session, const LinkFa
   for (const LinkReturn& offer : link.returns)
     if (options.topics.empty() && offer.is_mirrored) topics.push_back(offer.topic);
   if (topics.empty())
-    return fail(Errc::kNotFound, fmt::format("the source of link {} mirrors no topic of this cluster{}",
-                                             link.name, doubt_about(link)));
+    return fail(Errc::kNotFound,
+                fmt::format("the source of link {} mirrors no topic of this cluster{}. After a failback "
+                            "there, the link needs a few seconds to notice it",
+                            link.name, doubt_about(link)));
   LinkChanges changes;
   for (const std::string& topic : topics) {
     const auto offer = std::ranges::find(link.returns, topic, &LinkReturn::topic);

@@ -138,6 +138,22 @@ void end_orders(Session& session, const LinkTopicsOptions& options, LinkTopics& 
   }
 }
 
+// Whoever runs this in the wrong cluster would turn the next failback against the records of the outage.
+Status check_not_replaced(const LinkTopicsOptions& options, const LinkTopics& topics) {
+  for (const auto& [topic, order] : topics.orders) {
+    if (order.replaced_by.empty() || options.replaces) continue;
+    return fail(
+        Errc::kDenied,
+        fmt::format(
+            "{0} has failed over to {1} in the source of link {2}, which has the newer records. 'tributary "
+            "platform failback' or 'tributary link failback {2}' returns it with them. To continue here "
+            "without "
+            "them, add --replace",
+            topic, order.replaced_by, options.name));
+  }
+  return {};
+}
+
 // Mirrors that were paused one by one continue with their link.
 Status resume_topics(Session& session, const LinkTopicsOptions& options) {
   TRIBUTARY_ASSIGN(LinkTopics all, read_topics(session, options));
@@ -199,13 +215,20 @@ std::string describe_uncopied_records(Session& session, const std::string& name,
 Result<std::optional<LinkChanges>> change_once(Session& session, const LinkTopicsOptions& options,
                                                const Move& move) {
   TRIBUTARY_ASSIGN(LinkTopics topics, read_topics(session, options));
-  if (&move == &kFailover) end_orders(session, options, topics);
+  if (&move == &kFailover) {
+    TRIBUTARY_TRY(check_not_replaced(options, topics));
+    end_orders(session, options, topics);
+  }
   for (auto& [topic, mirror] : topics.mirrors) {
     if (move_mirror(mirror, move, options, session.now())) {
       topics.store(topic, mirror, &move == &kTakeOver ? "awaiting" : name_of(mirror.state));
     } else if (!options.topics.empty()) {
       return fail(Errc::kInvalidArgument, why_not_moved(topic, mirror, move));
     }
+  }
+  if (topics.step.empty() && topics.mirrors.empty() && !topics.defaults.contains(link_key(options.name))) {
+    std::optional<Error> unreached;
+    TRIBUTARY_TRY(find_link(session, options.name, &unreached));
   }
   if (topics.step.empty())
     return fail(Errc::kNotFound,

@@ -24,9 +24,32 @@ struct Roles {
     return std::ranges::count(states, record != nullptr ? record->state : State::kPromoted) > 0;
   }
   bool is_writable(const std::string& topic) const { return is_in(topic, {State::kPromoted}); }
+  bool accepts_writes(const std::string& topic) const {
+    const link::FailbackOrder* order = failbacks->order_of(topic);
+    return is_writable(topic) && (order == nullptr || !order->blocks_writes());
+  }
+  bool is_handing_over(const std::string& topic) const {
+    const link::FailbackOrder* order = failbacks->order_of(topic);
+    return order != nullptr && order->is_handover && order->is_running();
+  }
+  bool has_handed_over(const std::string& topic) const {
+    return is_handing_over(topic) && failbacks->order_of(topic)->is_closed();
+  }
   bool is_mirror(const std::string& topic) const {
     return is_in(topic, {State::kMirror, State::kPaused, State::kReturning});
   }
+};
+
+struct Direction {
+  const RegionMove& move;
+  const Side &giver, &receiver;
+
+  bool is_back() const { return &receiver == &move.region; }
+};
+
+struct Moves {
+  std::vector<MovedTopic> topics;
+  std::map<std::string, std::string> left_out = {};  // with the reasons
 };
 
 Result<Roles> read_roles(const Side& side) {
@@ -77,36 +100,58 @@ Names names_of(const std::vector<MovedTopic>& topics, std::string MovedTopic::* 
   return names;
 }
 
+// A topic that stays where it is, with the reason.
+using Obstacles = std::map<std::string, std::string>;
+
 // A link learns within seconds what its source has done.
-Status await_counterparts(const Side& side, const std::string& name, const Names& topics, bool needs_offer) {
+Result<Obstacles> await_counterparts(const Side& side, const std::string& name, const Names& topics,
+                                     bool needs_offer) {
   const Deadline end = side.session.cluster().deadline();
-  for (;;) {
+  for (WaitNotes notes(side.session.report);;) {
     std::optional<Error> unreached;
     const auto link = find_link(side.session, name, &unreached);
-    if (!link && link.error().code == Errc::kNotFound)
-      return fail(
-          Errc::kNotFound,
-          fmt::format("{} has no link from {}; render the platform file, and deploy it", side.name, name));
-    TRIBUTARY_TRY(link);
-    const auto is_known = [&](const std::string& topic) {
-      const auto offer = std::ranges::find(link->returns, topic, &LinkReturn::topic);
-      return offer != link->returns.end() && offer->is_writable && !(needs_offer && offer->is_mirrored);
-    };
-    if (std::ranges::all_of(topics, is_known) || !Cluster::pause(end)) return {};
+    if (!link && link.error().code != Errc::kNotFound) return tl::unexpected(link.error());
+    if (!link || link->state == "deleted")
+      return fail(Errc::kNotFound, fmt::format("{} has no link from {}; run 'tributary platform apply', or "
+                                               "render the platform file and deploy it",
+                                               side.name, name));
+    std::map<std::string_view, const LinkReturn*> offers;
+    for (const LinkReturn& offer : link->returns) offers[offer.topic] = &offer;
+    Obstacles obstacles;
+    std::string unknown;
+    for (const std::string& topic : topics) {
+      const LinkReturn* offer = offers[topic];
+      if (offer != nullptr && offer->is_blocked && (needs_offer || !offer->is_writable)) {
+        obstacles[topic] = offer->reason;
+      } else if (offer == nullptr || !offer->is_writable || (needs_offer && offer->is_mirrored)) {
+        obstacles[topic] = unknown =
+            fmt::format("the link from {} is {} and does not know its copy{}{}", name, link->state,
+                        link->reason.empty() ? "" : ": ", link->reason);
+      } else if (needs_offer && !offer->obstacle.empty()) {
+        obstacles[topic] = offer->obstacle;
+      }
+    }
+    if (unknown.empty() || !Cluster::pause(end)) return obstacles;
+    notes.say(fmt::format("waiting for {}: {}", side.name, unknown));
   }
 }
 
-Status give(const RegionMove& move, const Side& giver, const Side& receiver, const Names& topics) {
-  if (topics.empty()) return {};
-  TRIBUTARY_TRY(await_counterparts(giver, receiver.name, topics, false));
-  TRIBUTARY_TRY(
-      link_hand_over(giver.session, {.name = receiver.name, .topics = topics, .dry_run = move.dry_run}));
+// The other topics move all the same.
+Status leave_out_blocked(const Side& side, const Side& other, bool needs_offer,
+                         std::string MovedTopic::* name, Names& names, Moves& moves) {
+  if (names.empty()) return {};
+  TRIBUTARY_ASSIGN(const Obstacles obstacles, await_counterparts(side, other.name, names, needs_offer));
+  std::erase_if(names, [&](const std::string& one) { return obstacles.contains(one); });
+  std::erase_if(moves.topics, [&](const MovedTopic& one) { return obstacles.contains(one.*name); });
+  for (const auto& [topic, why] : obstacles) moves.left_out[fmt::format("{} of {}", topic, side.name)] = why;
   return {};
 }
 
-Status receive(const RegionMove& move, const Side& giver, const Side& receiver, const Names& topics) {
+Status give(const Direction& way, Names topics, Moves& moves) {
+  TRIBUTARY_TRY(leave_out_blocked(way.giver, way.receiver, false, &MovedTopic::from, topics, moves));
   if (topics.empty()) return {};
-  TRIBUTARY_TRY(link_promote(receiver.session, {giver.name, topics, move.dry_run, true}));
+  TRIBUTARY_TRY(link_hand_over(way.giver.session,
+                               {.name = way.receiver.name, .topics = topics, .dry_run = way.move.dry_run}));
   return {};
 }
 
@@ -136,7 +181,7 @@ Status await_move(const Side* giver, const Side& receiver, const std::string& li
       continue;
     }
     const auto open = std::ranges::find_if(topics, [&](const MovedTopic& one) {
-      return !here->is_writable(one.to) || (giver != nullptr && !there->is_in(one.from, {State::kMirror}));
+      return !here->accepts_writes(one.to) || (giver != nullptr && !there->is_in(one.from, {State::kMirror}));
     });
     if (open == topics.end()) break;
     const std::string refusal = giver != nullptr ? refusal_of(*there, open->from) : "";
@@ -165,7 +210,7 @@ void note_aggregated_topics(const RegionMove& move) {
        definition ? definition->flows : std::vector<link::FlowDefinition>())
     if (flow.mode == link::FlowMode::kGather)
       patterns.insert(patterns.end(), flow.topics.begin(), flow.topics.end());
-  if (patterns.empty() || move.handover) return;
+  if (patterns.empty()) return;
   move.central.session.report.warn_last(fmt::format(
       "the aggregation of {} has no failover: send these producers to another region. The remaining records "
       "are "
@@ -173,59 +218,171 @@ void note_aggregated_topics(const RegionMove& move) {
       in_words(patterns), move.region.name, move.region.name));
 }
 
-Status hand_over_to_central(const RegionMove& move, const Roles& central,
-                            const std::vector<MovedTopic>& topics) {
-  TRIBUTARY_TRY(read_checked_topics(move.region));
-  TRIBUTARY_ASSIGN(const Roles region, read_roles(move.region));
-  TRIBUTARY_TRY(give(move, move.region, move.central,
-                     names_of(topics, &MovedTopic::from,
-                              [&](const MovedTopic& one) { return region.is_writable(one.from); })));
-  if (has_failed(move)) return {};
-  return receive(
-      move, move.region, move.central,
-      names_of(topics, &MovedTopic::to, [&](const MovedTopic& one) { return central.is_mirror(one.to); }));
+// The copy may have the last records of a topic that the region has deleted.
+Status leave_out_deleted(const Direction& way, Moves& moves) {
+  const RegionMove& move = way.move;
+  const auto original = way.is_back() ? &MovedTopic::to : &MovedTopic::from,
+             copy = way.is_back() ? &MovedTopic::from : &MovedTopic::to;
+  TRIBUTARY_ASSIGN(const Metadata metadata, read_checked_topics(move.region));
+  std::erase_if(moves.topics, [&](const MovedTopic& one) {
+    if (metadata.find(one.*original) != nullptr) return false;
+    move.central.session.report.warn_last(
+        fmt::format("{} stays in {} as it is, because {} has no topic {} any more", one.*copy,
+                    move.central.name, move.region.name, one.*original));
+    return true;
+  });
+  return {};
 }
 
-// The region has taken a topic back already if it has promoted it after the central cluster did.
-bool must_fail_back(const MovedTopic& topic, const Roles& region, const Roles& central) {
-  if (!region.is_writable(topic.to) || !central.is_writable(topic.from)) return false;
-  const link::MirrorTopic* own = region.mirrors->find(topic.to);
-  return own == nullptr || own->link == link::kArchiveLink ||
-         own->generation <= central.mirrors->find(topic.from)->generation;
-}
-
-Status fail_back(const RegionMove& move, const Names& names, std::vector<MovedTopic>& topics) {
+// Turns the topics of one side into mirrors. Those of the receiver wait for a hand-over then.
+Status fail_back(const Direction& way, const Side& side, Names names, Moves& moves) {
+  const bool is_receiver = &side == &way.receiver;
+  const Side& other = is_receiver ? way.giver : way.receiver;
+  const auto name = is_receiver ? &MovedTopic::to : &MovedTopic::from;
+  TRIBUTARY_TRY(leave_out_blocked(side, other, true, name, names, moves));
   if (names.empty()) return {};
-  TRIBUTARY_TRY(await_counterparts(move.region, move.central.name, names, true));
-  TRIBUTARY_ASSIGN(const auto cuts, link_failback(move.region.session, {.name = move.central.name,
-                                                                        .topics = names,
-                                                                        .dry_run = move.dry_run,
-                                                                        .force = move.force,
-                                                                        .waits = true,
-                                                                        .settles_doubts = false,
-                                                                        .takes_back = true}));
+  TRIBUTARY_ASSIGN(const auto cuts, link_failback(side.session, {.name = other.name,
+                                                                 .topics = names,
+                                                                 .dry_run = way.move.dry_run,
+                                                                 .force = way.move.force,
+                                                                 .waits = true,
+                                                                 .settles_doubts = false,
+                                                                 .takes_back = is_receiver}));
   std::map<std::string_view, MovedTopic*> by_name;
-  for (MovedTopic& one : topics) by_name[one.to] = &one;
+  for (MovedTopic& one : moves.topics) by_name[one.*name] = &one;
   for (const FailbackCut& cut : cuts.value_or(std::vector<FailbackCut>())) {
     MovedTopic& topic = *by_name.at(cut.topic);
     topic.saved_records = topic.saved_records.value_or(0) + cut.tail.saved_records();
-    if (!cut.saved_topic.empty()) topic.saved_topic = cut.saved_topic;
+    if (cut.saved_topic.empty()) continue;
+    topic.saved_topic = cut.saved_topic;
+    topic.saved_cluster = side.name;
   }
   return {};
 }
 
-// An earlier run may have been interrupted before it could name the side topics.
-Status add_side_topics(const RegionMove& move, std::vector<MovedTopic>& topics) {
-  TRIBUTARY_ASSIGN(const Metadata metadata, read_checked_topics(move.region));
-  TRIBUTARY_ASSIGN(const Roles region, read_roles(move.region));
+// Returns whether the receiver has promoted the topic last. If that is not known, the central cluster has.
+bool has_arrived(const Direction& way, const MovedTopic& topic, const Roles& giver, const Roles& receiver) {
+  if (!receiver.is_writable(topic.to)) return false;
+  if (!giver.is_writable(topic.from)) return true;
+  const link::MirrorTopic *here = receiver.mirrors->find(topic.to), *there = giver.mirrors->find(topic.from);
+  const auto leads = [](const link::MirrorTopic* region, const link::MirrorTopic* central) {
+    return region != nullptr && region->link != link::kArchiveLink &&
+           region->generation > central->generation;
+  };
+  return way.is_back() ? leads(here, there) : !leads(there, here);
+}
+
+// If both clusters have a writable topic, the one that has missed a promotion fails back first.
+Status submit(const Direction& way, const Roles& giver, const Roles& receiver, Moves& moves) {
+  const auto in = [&](std::string MovedTopic::* name, const auto& is_meant) {
+    return names_of(moves.topics, name, is_meant);
+  };
+  const auto is_to_give = [&](const MovedTopic& one) {
+    return giver.is_writable(one.from) && !has_arrived(way, one, giver, receiver);
+  };
+  const auto is_left_behind = [&](const MovedTopic& one) {
+    return giver.is_writable(one.from) && !is_to_give(one) && !giver.has_handed_over(one.from);
+  };
+  const auto is_in_the_way = [&](const MovedTopic& one) {
+    return is_to_give(one) && receiver.is_writable(one.to);
+  };
+  TRIBUTARY_TRY(fail_back(way, way.giver, in(&MovedTopic::from, is_left_behind), moves));
+  if (has_failed(way.move)) return {};
+  TRIBUTARY_TRY(fail_back(way, way.receiver, in(&MovedTopic::to, is_in_the_way), moves));
+  if (has_failed(way.move)) return {};
+  TRIBUTARY_ASSIGN(const Roles now, read_roles(way.receiver));
+  TRIBUTARY_TRY(give(way, in(&MovedTopic::from, is_to_give), moves));
+  const Names mirrors =
+      in(&MovedTopic::to, [&](const MovedTopic& one) { return is_to_give(one) && now.is_mirror(one.to); });
+  if (has_failed(way.move) || mirrors.empty()) return {};
+  TRIBUTARY_TRY(link_promote(way.receiver.session, {way.giver.name, mirrors, way.move.dry_run, true}));
+  return {};
+}
+
+// An earlier run may have been interrupted before it could name the side topics, and the brokers also make
+// one if both clusters have accepted writes during a hand-over.
+Status add_side_topics(const Side& side, std::string MovedTopic::* name, Report& report,
+                       std::vector<MovedTopic>& topics) {
+  TRIBUTARY_ASSIGN(const Metadata metadata, read_checked_topics(side));
+  TRIBUTARY_ASSIGN(const Roles roles, read_roles(side));
   for (MovedTopic& topic : topics) {
-    const link::Cut* cut = region.failbacks->cut_of(topic.to);
-    if (topic.saved_records || cut == nullptr || metadata.find(cut->saved_topic) == nullptr) continue;
+    const link::Cut* cut = roles.failbacks->cut_of(topic.*name);
+    if (cut == nullptr || metadata.find(cut->saved_topic) == nullptr || topic.saved_cluster == side.name)
+      continue;
+    int64_t records = 0;
+    for (const link::Tail& tail : cut->tails) records += tail.saved_records();
+    report.warn_last(fmt::format("{} that only {} had in {}: saved there in {}", number_of(records, "record"),
+                                 side.name, topic.*name, cut->saved_topic));
+    if (!topic.saved_topic.empty()) continue;
     topic.saved_topic = cut->saved_topic;
-    topic.saved_records = 0;
-    for (const link::Tail& tail : cut->tails) *topic.saved_records += tail.saved_records();
+    topic.saved_cluster = side.name;
+    topic.saved_records = records;
   }
   return {};
+}
+
+// A link never mirrors a topic again whose promoted copy was deleted, unless somebody says so.
+Status mirror_deleted_copies_again(const RegionMove& move, const Roles& central) {
+  TRIBUTARY_ASSIGN(const Metadata copies, read_checked_topics(move.central));
+  std::vector<ConfigChange> records, marks;
+  central.mirrors->for_each([&](const std::string& name, const link::MirrorTopic& record) {
+    if (record.link != move.region.name || record.state != State::kPromoted || copies.find(name) != nullptr ||
+        original_of(record, move).empty())
+      return;
+    records.push_back({ConfigOperation::kDelete, mirror_key(name), {}});
+    marks.push_back({ConfigOperation::kDelete, link::failback_key(record.topic), {}});
+    move.central.session.report.warn_last(
+        fmt::format("{} was deleted in {}, so {} {} with the records that {} has", name, move.central.name,
+                    record.topic, move.dry_run ? "would continue" : "continues", move.region.name));
+  });
+  if (records.empty()) return {};
+  TRIBUTARY_TRY(change_records(move.region.session, move.central.name, marks, move.dry_run));
+  TRIBUTARY_TRY(change_records(move.central.session, move.region.name, records, move.dry_run));
+  return {};
+}
+
+// Another move that is under way would go on after this command has ended.
+Status check_settled(const Direction& way, const std::vector<MovedTopic>& topics, const Roles& giver,
+                     const Roles& receiver) {
+  const char* opposite = way.is_back() ? "failover --handover" : "failback";
+  for (const MovedTopic& one : topics) {
+    if (receiver.is_handing_over(one.to) ||
+        (!way.is_back() && giver.is_in(one.from, {State::kPromoting, State::kDetaching})))
+      return fail(Errc::kBusy,
+                  fmt::format("the hand-over of {} has not finished; run 'tributary platform {}' again first",
+                              one.to, opposite));
+    if (giver.is_in(one.from, {State::kPromoting, State::kDetaching}))
+      return fail(Errc::kBusy,
+                  fmt::format("the failover of {} has not finished; run 'tributary platform failover' again",
+                              one.to));
+    if (!giver.is_writable(one.from) &&
+        !receiver.is_in(one.to, {State::kPromoting, State::kDetaching, State::kPromoted}))
+      return fail(Errc::kDenied, fmt::format("{} is a mirror in both clusters; run 'tributary link failover' "
+                                             "in the one with the newer records",
+                                             one.to));
+  }
+  return {};
+}
+
+// Both clusters run, and the giver accepts writes until the receiver has caught up.
+Result<std::vector<MovedTopic>> hand_over(const Direction& way, Moves moves) {
+  const RegionMove& move = way.move;
+  Report& report = move.central.session.report;
+  TRIBUTARY_TRY(leave_out_deleted(way, moves));
+  TRIBUTARY_ASSIGN(const Roles giver, read_roles(way.giver));
+  TRIBUTARY_ASSIGN(const Roles receiver, read_roles(way.receiver));
+  if (way.is_back())
+    std::erase_if(moves.topics, [&](const MovedTopic& one) {
+      return giver.is_in(one.from, {State::kPaused, State::kRejoining});
+    });
+  TRIBUTARY_TRY(check_settled(way, moves.topics, giver, receiver));
+  TRIBUTARY_TRY(submit(way, giver, receiver, moves));
+  if (!move.dry_run && !has_failed(move))
+    TRIBUTARY_TRY(await_move(&way.giver, way.receiver, way.giver.name, report, moves.topics));
+  TRIBUTARY_TRY(add_side_topics(way.receiver, &MovedTopic::to, report, moves.topics));
+  TRIBUTARY_TRY(add_side_topics(way.giver, &MovedTopic::from, report, moves.topics));
+  for (const auto& [topic, why] : moves.left_out) report.failure(topic + " has not moved", why);
+  return std::move(moves.topics);
 }
 
 }  // namespace
@@ -235,64 +392,30 @@ Json to_json(const MovedTopic& topic) {
           {"new_topic", topic.to},
           {"state", topic.state},
           {"saved_records", or_null(topic.saved_records)},
-          {"saved_topic", topic.saved_topic.empty() ? Json() : Json(topic.saved_topic)}};
+          {"saved_topic", topic.saved_topic.empty() ? Json() : Json(topic.saved_topic)},
+          {"saved_cluster", topic.saved_cluster.empty() ? Json() : Json(topic.saved_cluster)}};
 }
 
 Result<std::vector<MovedTopic>> fail_region_over(const RegionMove& move) {
   TRIBUTARY_ASSIGN(const Roles central, read_roles(move.central));
   TRIBUTARY_ASSIGN(auto topics, find_copies(move, central));
-  if (move.handover) {
-    TRIBUTARY_TRY(hand_over_to_central(move, central, topics));
-  } else {
-    TRIBUTARY_TRY(
-        link_failover(move.central.session,
-                      {.name = move.region.name, .topics = {}, .dry_run = move.dry_run, .replaces = true}));
-  }
+  if (move.handover) return hand_over({move, move.region, move.central}, {std::move(topics)});
+  TRIBUTARY_TRY(
+      link_failover(move.central.session,
+                    {.name = move.region.name, .topics = {}, .dry_run = move.dry_run, .replaces = true}));
   if (!move.dry_run && !has_failed(move))
-    TRIBUTARY_TRY(await_move(move.handover ? &move.region : nullptr, move.central, move.region.name,
-                             move.central.session.report, topics));
+    TRIBUTARY_TRY(await_move(nullptr, move.central, move.region.name, move.central.session.report, topics));
   note_aggregated_topics(move);
   return topics;
 }
 
 Result<std::vector<MovedTopic>> fail_region_back(const RegionMove& move) {
   TRIBUTARY_ASSIGN(const Roles central, read_roles(move.central));
-  TRIBUTARY_ASSIGN(auto topics, find_copies(move, central));
   TRIBUTARY_TRY(read_checked_topics(move.region));
-  TRIBUTARY_ASSIGN(const Roles region, read_roles(move.region));
-  for (MovedTopic& one : topics) {
-    std::swap(one.from, one.to);
-    if (central.is_in(one.from, {State::kPromoting, State::kDetaching}))
-      return fail(Errc::kBusy,
-                  fmt::format("the failover of {} has not finished; run 'tributary platform failover' again",
-                              one.to));
-    if (!central.is_writable(one.from) && !region.is_writable(one.to))
-      return fail(Errc::kDenied, fmt::format("{} is a mirror in both clusters; run 'tributary link failover' "
-                                             "in the one with the newer records",
-                                             one.to));
-  }
-  std::erase_if(topics, [&](const MovedTopic& one) {
-    return central.is_in(one.from, {State::kPaused, State::kRejoining});
-  });
-  const auto in = [&](std::string MovedTopic::* name, const auto& is_meant) {
-    return names_of(topics, name, is_meant);
-  };
-  TRIBUTARY_TRY(fail_back(
-      move, in(&MovedTopic::to, [&](const MovedTopic& one) { return must_fail_back(one, region, central); }),
-      topics));
-  if (!has_failed(move))
-    TRIBUTARY_TRY(receive(move, move.central, move.region, in(&MovedTopic::to, [&](const MovedTopic& one) {
-                            return region.is_mirror(one.to);
-                          })));
-  if (!has_failed(move))
-    TRIBUTARY_TRY(give(move, move.central, move.region, in(&MovedTopic::from, [&](const MovedTopic& one) {
-                         return central.is_writable(one.from);
-                       })));
-  if (!move.dry_run && !has_failed(move))
-    TRIBUTARY_TRY(
-        await_move(&move.central, move.region, move.central.name, move.central.session.report, topics));
-  TRIBUTARY_TRY(add_side_topics(move, topics));
-  return topics;
+  TRIBUTARY_TRY(mirror_deleted_copies_again(move, central));
+  TRIBUTARY_ASSIGN(auto topics, find_copies(move, central));
+  for (MovedTopic& one : topics) std::swap(one.from, one.to);
+  return hand_over({move, move.central, move.region}, {std::move(topics)});
 }
 
 }  // namespace tributary::ops

@@ -102,7 +102,8 @@ class Mirrors final : public Workload {
     for (const auto& [name, partitions] : before) {
       for (const std::vector<Seen>& records : partitions) {
         for (const auto& [key, id] : essence_of(day_.ledger.topic(name), records))
-          if (!readable.contains(id)) return fmt::format("the failback has not saved the record {} of {}", id, name);
+          if (!readable.contains(id))
+            return fmt::format("the failback has not saved the record {} of {}", id, name);
       }
     }
     return {};
@@ -115,12 +116,14 @@ class Mirrors final : public Workload {
     day_.insist(region, "link create back --source {} --topic {} {}", centre_.bootstrap(),
                 fmt::join(topics, " --topic "), day_.has(Feature::kTls) ? "--credentials admin" : "");
     Result<Contents> before = fail(Errc::kIo, "");
-    day_.eventually("stalled", [&] { return (before = read_topics(region, topics)) ? "" : before.error().message; });
+    day_.eventually("stalled",
+                    [&] { return (before = read_topics(region, topics)) ? "" : before.error().message; });
     const Json cuts = day_.insist(region, "link failback back --output json").json();
     Words readable = topics;
     for (const Json& cut : cuts) {
       for (const char* side : {"saved_topic", "kept_topic"})
-        if (cut[side].is_string() && std::ranges::count(readable, cut[side]) == 0) readable.push_back(cut[side]);
+        if (cut[side].is_string() && std::ranges::count(readable, cut[side].get<std::string>()) == 0)
+          readable.push_back(cut[side]);
     }
     day_.eventually("lost", [&] {
       const auto theirs = read_topics(centre_, topics), own = read_topics(region, readable);

@@ -222,6 +222,7 @@ class Drill {
         [&] { in("eu", "link failback central"); },
         [&] { in("central", "link failback eu --topic eu." + topic); },
         [&] { in("eu", "link failover central --topic " + topic); },
+        [&] { in("eu", "link failover central --replace"); },
         [&] { in("eu", "link promote central"); },
         [&] { in("central", "link resume eu --topic eu." + topic); },
         [&] { in("eu", "config unset --broker-defaults tributary.failback." + topic); }};
@@ -245,6 +246,8 @@ class Drill {
           at("eu").attempt("link failover central --topic {}", topic);
         if (has(back.errors, topic + " cannot become a mirror again: it was promoted"))
           at("eu").attempt("link failback central --topic {}", topic);
+        if (has(back.errors, "hand-over of " + topic + " has not finished"))
+          platform_.run("failover", "eu --handover", 30 * kSecond);
         if (has(back.errors, "failover of " + topic + " has not finished"))
           platform_.run("failover", "eu", 30 * kSecond);
       }

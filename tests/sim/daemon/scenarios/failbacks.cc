@@ -270,11 +270,72 @@ void replaced_region_can_take_over_again(Site& site) {
   const Operator eu = platform.at("eu"), centre = platform.at("central");
   EXPECT(says(platform.run("failover", "eu"), 0));
   EVENTUALLY(write(site, eu, 0) == ErrorCode::kInvalidRequest);
+  centre.produce("eu.orders", Range{10, 15});
+  EXPECT(says(eu.attempt("link failover central"), 1, {"has the newer records", "--replace"}));
   eu.tool("link failover central --replace");
   EVENTUALLY(write(site, eu, 1) == ErrorCode::kNone &&
              write(site, centre, 2, "eu.orders") == ErrorCode::kInvalidRequest);
-  EXPECT(says(platform.run("failback", "eu"), 0));
+  for (const char* words : {"eu --dry-run", "eu", "eu"})
+    EXPECT(has(platform.run("failback", words).output, "eu.orders.saved-2 in central"));
   centre.expect_records("eu.orders", eu.read("orders"));
+  EXPECT(centre.read("eu.orders.saved-2").size() >= 5);
+}
+
+void hand_over_settles_two_writable_topics(Site& site) {
+  Platform platform(site);
+  const Operator eu = fail_over_with_tail(platform), centre = platform.at("central");
+  EXPECT(has(platform.run("failover", "eu --handover").output, "orders.saved-1"));
+  eu.expect_records("orders", after_outage());
+  eu.tool("link failover central --replace");
+  EVENTUALLY(write(site, eu, 20) == ErrorCode::kNone);
+  EXPECT(says(platform.run("failover", "eu --handover"), 0));
+  EXPECT(centre.read("eu.orders").back() == "20" && write(site, centre, 21, "eu.orders") == ErrorCode::kNone);
+}
+
+void unfinished_hand_over_stops_the_opposite_command(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  Teller teller(site, "teller");
+  teller.send("orders", 1);
+  platform.run("failover", "eu --handover", 3 * kSecond);
+  EXPECT(says(platform.run("failback", "eu"), 1, {"the hand-over of orders has not finished"}));
+  teller.commit();
+  EXPECT(says(platform.run("failover", "eu --handover"), 0));
+  Teller other(site, "other", Platform::nodes("central")[0]);
+  other.send("eu.orders", 2);
+  platform.run("failback", "eu", 5 * kSecond);
+  EXPECT(says(platform.run("failover", "eu --handover"), 1, {"run 'tributary platform failback' again"}));
+  other.commit();
+  EXPECT(says(platform.run("failback", "eu"), 0) && platform.at("eu").read("orders").size() == 2);
+}
+
+void changed_topics_do_not_hold_up_the_others(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1]["topics"] = Words{"orders", "app-.*"};
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.tool("topic create app-deleted app-recreated app-grown app-uncopied -p 1");
+  for (const char* topic : {"deleted", "recreated", "grown", "uncopied"})
+    EVENTUALLY(centre.attempt("topic describe eu.app-{}", topic));
+  EXPECT(says(platform.run("failover", "eu"), 0));
+  for (const char* topic : {"app-grown", "app-uncopied"})
+    EVENTUALLY(write(site, eu, 0, topic) == ErrorCode::kInvalidRequest);
+  eu.tool("topic delete app-deleted app-recreated");
+  eu.tool("topic create app-recreated -p 1");
+  eu.tool("topic add-partitions app-grown -n 1");
+  centre.tool("topic delete eu.app-uncopied");
+  THROUGHOUT(3 * kSecond, write(site, eu, 0, "app-grown") == ErrorCode::kInvalidRequest);
+  EXPECT(says(platform.run("failback", "eu"), 1,
+              {"eu.app-deleted stays in central", "app-recreated of eu has not moved",
+               "add partitions to eu.app-grown"}));
+  for (const char* topic : {"orders", "app-uncopied"}) {
+    EVENTUALLY(write(site, eu, 77, topic) == ErrorCode::kNone);
+    EVENTUALLY(has(centre.attempt("consume eu.{} -o :end", topic).output, "77"));
+  }
+  centre.tool("topic add-partitions eu.app-grown -n 1");
+  centre.tool("topic delete eu.app-recreated");
+  EVENTUALLY(platform.run("failback", "eu"));
+  EXPECT(write(site, eu, 1, "app-grown") == ErrorCode::kNone);
 }
 
 // A record that the receiver accepts after the giver has accepted a later one would show an overlap.
@@ -351,18 +412,28 @@ void failed_partition_makes_health_fail(Site& site) {
   EVENTUALLY(centre.attempt("broker can-stop 4") && centre.attempt("broker can-stop 5"));
 }
 
-const Subject kSubject(
-    "failbacks",
-    {SCENARIO(saves_the_tail_with_its_origin), SCENARIO(saves_the_records_of_a_running_producer),
-     SCENARIO(lossless_failback_keeps_a_record_after_its_first_check),
-     SCENARIO(waits_for_an_uncommitted_record), SCENARIO(goes_on_without_its_command),
-     SCENARIO(can_be_cancelled_before_the_cut), SCENARIO(waits_for_a_transaction_and_saves_it),
-     SCENARIO(aggregation_flow_waits_while_its_topic_is_blocked), SCENARIO(needs_the_right_to_change_links),
-     SCENARIO(record_alone_cuts_nothing_unsaved), SCENARIO(lowers_committed_and_pending_offsets),
-     SCENARIO(running_members_skip_nothing), SCENARIO(wrong_cluster_loses_nothing),
-     SCENARIO(drill_takes_two_commands), SCENARIO(replaced_region_can_take_over_again),
-     SCENARIO(hand_over_saves_and_loses_nothing), SCENARIO(cancelled_hand_over_opens_the_giver),
-     SCENARIO(groups_follow_unless_they_have_committed_here), SCENARIO(failed_partition_makes_health_fail)});
+const Subject kSubject("failbacks", {SCENARIO(saves_the_tail_with_its_origin),
+                                     SCENARIO(saves_the_records_of_a_running_producer),
+                                     SCENARIO(lossless_failback_keeps_a_record_after_its_first_check),
+                                     SCENARIO(waits_for_an_uncommitted_record),
+                                     SCENARIO(goes_on_without_its_command),
+                                     SCENARIO(can_be_cancelled_before_the_cut),
+                                     SCENARIO(waits_for_a_transaction_and_saves_it),
+                                     SCENARIO(aggregation_flow_waits_while_its_topic_is_blocked),
+                                     SCENARIO(needs_the_right_to_change_links),
+                                     SCENARIO(record_alone_cuts_nothing_unsaved),
+                                     SCENARIO(lowers_committed_and_pending_offsets),
+                                     SCENARIO(running_members_skip_nothing),
+                                     SCENARIO(wrong_cluster_loses_nothing),
+                                     SCENARIO(drill_takes_two_commands),
+                                     SCENARIO(replaced_region_can_take_over_again),
+                                     SCENARIO(hand_over_settles_two_writable_topics),
+                                     SCENARIO(unfinished_hand_over_stops_the_opposite_command),
+                                     SCENARIO(changed_topics_do_not_hold_up_the_others),
+                                     SCENARIO(hand_over_saves_and_loses_nothing),
+                                     SCENARIO(cancelled_hand_over_opens_the_giver),
+                                     SCENARIO(groups_follow_unless_they_have_committed_here),
+                                     SCENARIO(failed_partition_makes_health_fail)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::failbacks
