@@ -56,8 +56,9 @@ class MemoryFileSystem final : public FileSystem {
   uint64_t used_space() const;
   // Returns false if there is no such byte.
   bool flip_bit(const std::string& path, uint64_t byte, int bit);
-  // Removes the file from the page cache: kCached reads return kWouldBlock until the next blocking read.
-  void evict(const std::string& path);
+  // Removes the file from the page cache, from this byte on: kCached reads end there until the next blocking
+  // read.
+  void evict(const std::string& path, uint64_t from = 0);
   size_t open_files() const { return *open_files_; }
   // Makes open() fail with kNoSpace while this many files are open.
   void limit_open_files(size_t most) { most_open_files_ = most; }

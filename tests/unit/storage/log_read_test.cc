@@ -128,6 +128,30 @@ TEST_F(LogReadTest, NotCached_WouldBlock_ThenServedWhereBlockingIsAllowed) {
   EXPECT_TRUE(plan->execute(buffer, ReadMode::kBlocking));
 }
 
+TEST_F(LogReadTest, CacheEndsAtAnyByte_IsNoCorruption) {
+  for (int producer = 1; producer <= 20; ++producer) {
+    ASSERT_TRUE(append(
+        *log_, make_batch({.timestamp = kNow + producer, .producer_id = producer, .transactional = true})));
+    ASSERT_TRUE(append(*log_, make_marker(producer, 0, true), AppendOrigin::kCoordinator));
+  }
+  std::vector<uint8_t> buffer(10000);
+  const auto is_sound = [](const auto& result) { return result || result.error().code == Errc::kWouldBlock; };
+  for (const DirectoryEntry& file : *fs_.list("/logs/t-0")) {
+    for (uint64_t cached = 1; cached < 400; ++cached) {
+      const Offset offset = static_cast<Offset>(cached % 20);
+      const auto read = [&](ReadMode mode) {
+        return log_->plan_read({offset, buffer.size(), Isolation::kCommitted, true}, 40)
+            ->execute(buffer, mode);
+      };
+      ASSERT_TRUE(read(ReadMode::kBlocking));  // it opens the files
+      fs_.evict("/logs/t-0/" + file.name, cached);
+      ASSERT_TRUE(is_sound(read(ReadMode::kCached))) << file.name << " " << cached;
+      ASSERT_TRUE(is_sound(log_->plan_timestamp_lookup(kNow + offset, 40)->execute(ReadMode::kCached)))
+          << file.name << " " << cached;
+    }
+  }
+}
+
 TEST_F(LogReadTest, Plan_OutlivesRetention_OrSaysOutOfRange) {
   fill(30);
   auto early = log_->plan_read({0, 10000, Isolation::kLogEnd, true}, 90);

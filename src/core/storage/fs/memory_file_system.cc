@@ -23,8 +23,13 @@ class MemoryFileSystem::MemoryFile final : public File {
 
   Result<size_t> read_at(uint64_t position, MutableBytes buffer, ReadMode mode) const override {
     TRIBUTARY_TRY(alive());
-    if (inode_->evicted && mode == ReadMode::kCached) return fail(Errc::kWouldBlock, "not cached: " + path_);
-    inode_->evicted = false;
+    if (inode_->evicted && mode == ReadMode::kCached) {
+      if (position >= inode_->cached_bytes) return fail(Errc::kWouldBlock, "not cached: " + path_);
+      buffer = buffer.first(std::min<uint64_t>(buffer.size(), inode_->cached_bytes - position));
+    } else {
+      inode_->evicted = false;
+      inode_->cached_bytes = 0;
+    }
     if (position >= inode_->content.size()) return size_t{0};
     const size_t size = std::min<uint64_t>(buffer.size(), inode_->content.size() - position);
     std::copy_n(inode_->content.begin() + static_cast<ptrdiff_t>(position), size, buffer.begin());
@@ -337,9 +342,11 @@ bool MemoryFileSystem::flip_bit(const std::string& path, uint64_t byte, int bit)
   return true;
 }
 
-void MemoryFileSystem::evict(const std::string& path) {
-  if (const auto found = names_.find(path); found != names_.end() && found->second)
-    found->second->evicted = true;
+void MemoryFileSystem::evict(const std::string& path, uint64_t from) {
+  const auto found = names_.find(path);
+  if (found == names_.end() || !found->second) return;
+  found->second->evicted = true;
+  found->second->cached_bytes = from;
 }
 
 }  // namespace tributary::storage

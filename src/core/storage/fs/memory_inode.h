@@ -17,6 +17,7 @@ struct MemoryFileSystem::Inode {
   std::vector<uint8_t> durable;
   std::vector<Change> pending;
   bool evicted = false;
+  uint64_t cached_bytes = 0;  // at its beginning, although it is evicted
 
   void write(uint64_t position, ByteView bytes);
   void truncate(uint64_t size);

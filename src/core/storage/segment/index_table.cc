@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "segment/read_exactly.h"
+
 namespace tributary::storage {
 
 namespace {
@@ -33,8 +35,7 @@ size_t count_up_to(size_t count, int64_t target, KeyAt key_at) {
 template <size_t kSize>
 Result<std::array<uint8_t, kSize>> read_entry(const File& file, size_t i, ReadMode mode) {
   std::array<uint8_t, kSize> entry;
-  TRIBUTARY_ASSIGN(const size_t got, file.read_at(i * kSize, entry, mode));
-  if (got < kSize) return fail(Errc::kCorruption, "the index is shorter than its recorded size");
+  TRIBUTARY_TRY(read_exactly(file, i * kSize, entry, mode));
   return entry;
 }
 

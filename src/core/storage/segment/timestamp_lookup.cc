@@ -4,6 +4,7 @@
 
 #include "segment/batch_scanner.h"
 #include "segment/index_table.h"
+#include "segment/read_exactly.h"
 
 namespace tributary::storage {
 
@@ -11,10 +12,8 @@ namespace {
 
 Result<std::vector<uint8_t>> read_batch(const File& log, const BatchScanner::Item& item, ReadMode mode) {
   std::vector<uint8_t> bytes(item.header.size);
-  TRIBUTARY_ASSIGN(const size_t got, log.read_at(item.position, bytes, mode));
-  if (got == bytes.size()) return bytes;
-  return fail(mode == ReadMode::kCached ? Errc::kWouldBlock : Errc::kCorruption,
-              "a batch could not be read whole");
+  TRIBUTARY_TRY(read_exactly(log, item.position, bytes, mode));
+  return bytes;
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "segment/transaction_index.h"
 
 #include <array>
+#include "segment/read_exactly.h"
 
 namespace tributary::storage {
 
@@ -28,9 +29,8 @@ Status write_aborted(File& file, size_t index, const AbortedEntry& entry) {
 
 Result<AbortedEntry> read_aborted(const File& file, size_t index, ReadMode mode) {
   std::array<uint8_t, kTxnEntrySize> bytes;
-  TRIBUTARY_ASSIGN(const size_t got, file.read_at(index * kTxnEntrySize, bytes, mode));
-  const auto entry = decode_aborted(bytes);
-  if (got == kTxnEntrySize && entry) return *entry;
+  TRIBUTARY_TRY(read_exactly(file, index * kTxnEntrySize, bytes, mode));
+  if (const auto entry = decode_aborted(bytes)) return *entry;
   return fail(Errc::kCorruption, "transaction index entry cannot be read");
 }
 

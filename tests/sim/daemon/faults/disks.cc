@@ -241,12 +241,15 @@ void slow_disks(const Scene& at) {
   controller.start();
 }
 
-// Reads go to the disks, as they do when other programs need the memory.
+// Reads go to the disks, as they do when other programs need the memory. Half of the files keep their first
+// bytes in the cache, so that reads end short.
 void cold_caches(const Scene& at) {
   say("the page caches are emptied again and again");
   for (int left = 20; left > 0; --left, os::sleep(500 * kMillisecond)) {
     const Node& node = at.any_node();
-    for (const std::string& path : node.files()) node.disk(path).memory().evict(path);
+    for (const std::string& path : node.files())
+      node.disk(path).memory().evict(
+          path, os::chance().below(2) * os::chance().below(uint64_t{8} << os::chance().below(14)));
   }
 }
 
