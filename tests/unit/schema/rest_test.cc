@@ -118,12 +118,13 @@ TEST_F(RestTest, Config_ComesFromSubjectContextAndGlobal) {
   EXPECT_EQ(call("POST /subjects/other/versions", record_with({"x"}))["subject"], "a");
 }
 
-TEST_F(RestTest, Normalizing_IgnoresTheOrderOfProperties) {
-  const Json one{{"schema", R"({"type":"int","a":1,"b":2})"}},
-      other{{"schema", R"({"type":"int","b":2,"a":1})"}};
+TEST_F(RestTest, OrderOfProperties_MakesNoOtherSchema) {
+  const Json one{{"schema", R"({"type":"int","a":[{"x":1,"y":2}],"b":2})"}},
+      other{{"schema", R"({"type":"int","b":2,"a":[{"y":2,"x":1}]})"}};
   call.add("s", other);
-  EXPECT_EQ(call("POST /subjects/s", one), 40403);
+  EXPECT_EQ(call("POST /subjects/s", one)["id"], 1);
   EXPECT_EQ(call("POST /subjects/s?normalize=true", one)["id"], 1);
+  EXPECT_EQ(call("POST /subjects/s", Json{{"schema", R"({"type":"int","b":2,"a":[{"y":1,"x":2}]})"}}), 40403);
 }
 
 TEST_F(RestTest, SoftDelete_HidesAVersionAndKeepsItsId) {

@@ -112,8 +112,14 @@ class TypePrinter {
     if (style_ == Style::kNormalized) std::ranges::sort(ordered, {}, &JsonTree::key);
     for (const JsonTree* property : ordered) {
       put_key(property->key);
-      append_tree(*property, out_);
+      append_tree(style_ == Style::kNormalized ? with_sorted_members(*property) : *property, out_);
     }
+  }
+
+  static JsonTree with_sorted_members(JsonTree json) {
+    if (json.is == JsonTree::Is::kObject) std::ranges::sort(json.parts, {}, &JsonTree::key);
+    for (JsonTree& part : json.parts) part = with_sorted_members(std::move(part));
+    return json;
   }
 
   const Style style_;

@@ -244,8 +244,8 @@ VersionPtr Candidate::find_among(const std::vector<VersionPtr>& versions) const 
   return find_respelled(versions);
 }
 
-// Karapace stores Avro and JSON Schema with sorted keys. Earlier versions of this registry stored each map of
-// Protobuf as map<…>.
+// The order of Avro's properties has no meaning, and Karapace stores JSON Schema with sorted keys. Earlier
+// versions of this registry stored each map of Protobuf as map<…>.
 VersionPtr Candidate::find_respelled(const std::vector<VersionPtr>& versions) const {
   if (versions.empty()) return nullptr;
   const bool is_protobuf = definition.type == Type::kProtobuf;
@@ -261,7 +261,7 @@ VersionPtr Candidate::find_respelled(const std::vector<VersionPtr>& versions) co
     if (has_annotations_of(*version->definition) && has_references_of(*version) &&
         exchange_.cache.fingerprint(exchange_.store, *version, form).value_or("") == wanted &&
         (is_protobuf ? text.find("map_entry") == std::string::npos
-                     : !version->is_normalized && has_sorted_keys(text)))
+                     : definition.type == Type::kAvro || (!version->is_normalized && has_sorted_keys(text))))
       return version;
   }
   return nullptr;
