@@ -139,7 +139,7 @@ inter.broker.listener.name: INTERNAL
 - Sizes accept `B KiB MiB GiB TiB` and `kB MB GB TB`, durations `ms s m h d w`. A plain number is in the setting's own unit.
   Properties files accept plain numbers only, as in Kafka.
 - Booleans are `true` and `false`. Lists are YAML lists, or comma-separated strings. Unknown and duplicate keys are errors in YAML and
-  `--set`. In a properties file an unknown key causes a warning.
+  `--set`. In a properties file an unknown key causes a warning, unless it looks like a retention setting.
 - Files are UTF-8, with or without a byte order mark and with any line endings. YAML files may also be UTF-16 with a byte order mark.
   Comments may be in any encoding.
 - A listener is a map of `name`, `host` (default: all interfaces), `port` and `protocol` (default: plaintext), or text as in

@@ -140,6 +140,14 @@ void load_yaml_files(const std::vector<std::string>& paths, const Surroundings& 
   each_file(paths, decode_commented_text, surroundings, collector, load_yaml);
 }
 
+// Other unknown properties may be those of a plugin or of a newer Apache Kafka.
+std::optional<std::string_view> misspelled_retention(std::string_view name) {
+  static const std::vector<std::string_view> kKeepRecords = {
+      "log.cleanup.policy",    "log.retention.bytes", "log.retention.hours",
+      "log.retention.minutes", "log.retention.ms",    "offsets.retention.minutes"};
+  return nearest(name, kKeepRecords);
+}
+
 }  // namespace
 
 Result<std::string> read_text(const std::string& path, const Surroundings& surroundings, DecodeText decode) {
@@ -211,6 +219,12 @@ void load_property(std::string_view name, std::string_view value, const std::str
     collector.assign(name, *setting, value, Syntax::kPlain, {Source::kProperties, where});
   } else if (auto refusal = refusal_of(name, value)) {
     collector.error(where, *std::move(refusal));
+  } else if (const auto meant = misspelled_retention(name)) {
+    collector.error(
+        where,
+        fmt::format(
+            "unknown setting \"{}\"; did you mean \"{}\"? Without it, records may be deleted too early", name,
+            *meant));
   } else {
     collector.warn(where, fmt::format("{} (ignored)", collector.unknown_setting(name)));
   }

@@ -40,6 +40,15 @@ TEST(Properties, UnknownKey_IsWarnedOf) {
                                       "\"log.segment.bytes\"? (ignored)"}));
 }
 
+TEST(Properties, MisspelledRetention_IsAnError) {
+  FakeMachine machine;
+  for (const std::string name :
+       {"log.retention.hour", "retention.ms", "log.retension.bytes", "log.retention.days", "cleanup.policy"})
+    EXPECT_THAT(errors_of(machine.properties(name + "=-1\n")), testing::HasSubstr("deleted too early"))
+        << name;
+  EXPECT_EQ(errors_of(machine.properties("confluent.metrics.reporter.topic.retention.ms=1\n")), "");
+}
+
 TEST(Properties, BadValue_IsAnErrorWithItsLine) {
   FakeMachine machine;
   EXPECT_EQ(
