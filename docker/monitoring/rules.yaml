@@ -313,7 +313,7 @@ groups:
             Node {{ $labels.instance }} has truncated committed records from {{ $value }} logs, because the partition leader does
             not have them
           description: >-
-            The node keeps the records for log.truncated.retention.ms. tributary cluster health lists the directories, and the
+            The node keeps the records until you delete them. tributary cluster health lists the directories, and the
             records to produce again with tributary topic resend
       - alert: BrokersOffline
         expr: >-

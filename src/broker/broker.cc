@@ -101,7 +101,6 @@ Status Broker::Impl::start_services(const control::ImagePtr& image) {
   services.declarations.start(options.declarations, image);
   services.schemas.follow(image);
   admin_access.follow(image);
-  letter_topics.follow(image);
   if (!config::has_role(values, "broker")) find_stranded_replicas(*image, node.node_id, node.problems);
   services.cluster.follow([this](const control::ImagePtr& next) { follow(next); });
   services.partitions.begin_upkeep();
@@ -200,7 +199,6 @@ void Broker::Impl::follow(const control::ImagePtr& image) {
   services.links.agents->reconfigure(image);
   services.declarations.follow(image);
   silent_leaders.follow(image);
-  letter_topics.follow(image);
   services.coordinators.follow(*image);
   find_shared_addresses(*image, node.node_id, node.problems);
   if (!config::has_role(values, "broker")) find_stranded_replicas(*image, node.node_id, node.problems);

@@ -6,7 +6,6 @@
 #include "api/silent_leaders.h"
 #include "cluster/catch_up.h"
 #include "cluster/node_listeners.h"
-#include "shares/letter_topic_watch.h"
 
 namespace tributary::broker {
 
@@ -30,7 +29,6 @@ struct Broker::Impl {
   AdminAccess admin_access{*node.access_control};
   CatchUp catch_up{services.cluster};
   SilentLeaders silent_leaders{node};
-  LetterTopicWatch letter_topics{node};
   NodeDirectories directories;
   NodeListeners listeners{node, values, services.security};
   std::thread control_thread;

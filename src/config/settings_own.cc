@@ -161,7 +161,7 @@ constexpr Setting kRows[] = {
     {.name = "log.scrub.max.bytes.per.second", .type = kLong, .unit = kBytesPerSecond,
      .default_value = "4194304", .allowed = "[0,]", .reloadable = true, .own = true, .listed = false,
      .doc = "Rate at which the broker rereads segments to verify their checksums. 0 disables this scrubbing."},
-    {.name = "log.truncated.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "604800000",
+    {.name = "log.truncated.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "-1",
      .allowed = "[-1,]", .reloadable = true, .own = true, .listed = false,
      .doc = "How long a replica keeps committed records that it had to truncate, in a directory next to the log. -1 "
             "keeps them until you delete the directory; 0 does not keep them."},

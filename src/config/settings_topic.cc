@@ -158,6 +158,9 @@ constexpr TopicSetting kRows[] = {
     {.name = "segment.ms", .type = kLong, .unit = kMilliseconds, .default_value = "604800000",
      .allowed = "[1,]", .synonyms = kSegmentMs,
      .doc = "Age at which a new segment starts, even if the old one is not full."},
+    {.name = "tributary.protected", .type = kBoolean, .default_value = "false", .listed = false,
+     .doc = "Refuse to delete the topic, and refuse DeleteRecords. Retention still applies. Internal topics are protected "
+            "unless you set this to `false`."},
     {.name = "unclean.leader.election.enable", .type = kBoolean, .default_value = "false",
      .synonyms = kUncleanLeaderElectionEnable,
      .doc = "Allow a replica outside the ISR to become leader if no in-sync replica is available. This loses records."},

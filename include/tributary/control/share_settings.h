@@ -41,7 +41,5 @@ std::string dead_letter_fault(const Image& image, const config::Values& values, 
                               std::string_view topic);
 bool takes_dead_letters(const Image& image, const config::Values& values, NodeId node,
                         std::string_view topic);
-// Returns whether the topic is compacted, and so refuses records without a key.
-bool needs_keys(const Image& image, const config::Values& values, NodeId node, std::string_view topic);
 
 }  // namespace tributary::control

@@ -46,7 +46,10 @@ class Report {
   void close_with(std::string summary) { summary_ = std::move(summary); }
   // Notes that the error which ends the operation is one that --force overrides.
   void offer_force() { needs_force_ = true; }
+  // Notes that the change of which this is a dry run would delete records, or may.
+  void expect_loss() { loses_records_ = true; }
 
+  bool loses_records() const { return loses_records_; }
   bool needs_force() const { return needs_force_; }
   bool failed() const { return failed_; }
   const std::optional<Error>& early_end() const { return early_end_; }
@@ -59,7 +62,7 @@ class Report {
   void say(Remark remark);
 
   Listener listener_;
-  bool failed_ = false, in_footnotes_ = false, needs_force_ = false;
+  bool failed_ = false, in_footnotes_ = false, needs_force_ = false, loses_records_ = false;
   std::vector<Remark> remarks_;
   std::vector<std::string> footnotes_;
   std::optional<Error> early_end_;

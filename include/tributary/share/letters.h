@@ -11,7 +11,6 @@ struct LetterOrigin {
   int32_t delivery_limit = 0;
   TimestampMs now = 0;
   bool copies_records = false;
-  bool needs_keys = false;  // the topic of the letters is compacted
 };
 
 // What the log has of the failed records. A letter has the key, value and headers of a record that is among

@@ -101,6 +101,8 @@ class Window {
 
   // Returns only records whose state take_changes() has returned.
   std::vector<Failed> awaiting_dead_letters() const;
+  // The first record that has reached the delivery limit while there was no dead-letter topic, or -1.
+  Offset first_given_up() const { return first_given_up_; }
   void archive(Offset first, Offset last);  // their dead letters are written
 
   bool has_changes() const { return has_changes_; }
@@ -146,6 +148,7 @@ class Window {
   Offset start_;
   std::vector<Range> ranges_;  // from start_ on, without holes; neighbours that are alike are one
   bool has_changes_ = false;
+  Offset first_given_up_ = -1;
 };
 
 }  // namespace tributary::share

@@ -4,6 +4,7 @@
 #include "api/handlers.h"
 #include "api/services.h"
 #include "shard/within.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/wire/schema_topics.h"
 
@@ -97,10 +98,13 @@ void delete_everywhere(Shard& here, replica::Partition& partition, Offset before
                                              notes->in_time<Status>(here, partition, on_marked));
 }
 
-ErrorCode check(const replica::Partition& partition) {
-  if (control::is_internal_topic(partition.name().topic)) return ErrorCode::kInvalidTopicException;
+ErrorCode check(const control::Image& image, const replica::Partition& partition) {
+  const std::string& topic = partition.name().topic;
+  if (control::is_internal_topic(topic)) return ErrorCode::kInvalidTopicException;
+  if (control::is_protected(topic, image.find_config(control::ResourceType::kTopic, topic)))
+    return ErrorCode::kPolicyViolation;
   const storage::LogConfig& config = partition.log().config();
-  const bool keeps_all = config.compact_policy || wire::holds_schemas(partition.name().topic);
+  const bool keeps_all = config.compact_policy || wire::holds_schemas(topic);
   return keeps_all && !config.delete_policy ? ErrorCode::kPolicyViolation : ErrorCode::kNone;
 }
 
@@ -120,7 +124,8 @@ void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& messag
           answer.low_watermark = error == ErrorCode::kNone ? low_watermark : -1;
           done();
         };
-        if (const ErrorCode error = check(partition); error != ErrorCode::kNone) return respond(error, -1);
+        if (const ErrorCode error = check(*here.image(), partition); error != ErrorCode::kNone)
+          return respond(error, -1);
         const bool is_tiered = has_archive && partition.log().config().remote_storage;
         if (!is_tiered) return delete_after_backup(here, partition, asked.offset, timeout_ms, respond);
         delete_everywhere(here, partition, asked.offset, timeout_ms, notes, answer.unknown_tags, respond);

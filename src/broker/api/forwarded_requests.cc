@@ -6,6 +6,7 @@
 #include "tributary/archive/cluster_manifest.h"
 #include "tributary/config/archive_store.h"
 #include "tributary/control/describe_settings.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/wire/own_tags.h"
 
@@ -68,8 +69,11 @@ void forward_create_partitions(RequestPtr request, wire::CreatePartitionsRequest
 }
 
 void forward_delete_topics(RequestPtr request, wire::DeleteTopicsRequest& message) {
-  auto denied = take_denied(request->access(), message, request->arena());
-  forward_rest(std::move(request), message, std::move(denied));
+  auto refused = take_denied(request->access(), message, request->arena());
+  if (const Shard& shard = request->shard(); is_under_kafkas_controllers(shard))
+    refused = joined(std::move(refused),
+                     control::refuse_undeletable(*shard.image(), shard.values(), message, request->arena()));
+  forward_rest(std::move(request), message, std::move(refused));
 }
 
 void forward_reassignments(RequestPtr request, wire::AlterPartitionReassignmentsRequest& message) {

@@ -44,8 +44,10 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
     // A new leader's high watermark can be below records that its predecessor has delivered.
     if (from >= source.high_watermark() && from < source.log().end_offset())
       return give_up("the partition's new leader waits for its followers before it can read the records");
+    if (from >= source.log().last_stable_offset(source.high_watermark()) && from < source.high_watermark())
+      return give_up("a transaction before or around the failed records is still open");
     auto plan =
-        plan_share_read(shard_, source, {from, kReadBytes, storage::Isolation::kHighWatermark, true}, [] {});
+        plan_share_read(shard_, source, {from, kReadBytes, storage::Isolation::kCommitted, true}, [] {});
     const bool is_gone = plan ? plan->gone_until.has_value() : plan.error().code == Errc::kOutOfRange;
     if (is_gone) {
       copied_until_ = plan ? *plan->gone_until : from + 1;
@@ -62,10 +64,21 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
         });
   }
 
+  // A group may have read aborted records. They get no letters, because a replay would make them valid.
   void take(const Result<ShareRecords>& records) {
     if (!records) return give_up(records.error().message);
     records_ = *records;
-    copied_until_ = records_.bytes.empty() ? records_.from + 1 : records_.batches().back().last + 1;
+    const std::vector<share::LogBatch> batches = records_.batches();
+    const auto unwanted = std::ranges::find_if(
+        batches, [this](const share::LogBatch& one) { return one.is_void && one.last >= records_.from; });
+    if (unwanted != batches.end() && unwanted->first <= records_.from) {
+      share::Failed aborted = failed_.front();
+      aborted.last = std::min(aborted.last, unwanted->last);
+      return done_(std::vector{aborted});
+    }
+    copied_until_ = unwanted != batches.end() ? unwanted->first
+                    : batches.empty()         ? records_.from + 1
+                                              : batches.back().last + 1;
     send();
   }
 
@@ -73,11 +86,11 @@ class DeadLetters::Attempt : public std::enable_shared_from_this<Attempt> {
     const control::TopicPtr topic = shard_.image()->find_topic(settings_.dead_letter_topic);
     if (!topic) return give_up("its topic has been deleted");
     const size_t index = static_cast<size_t>(key_.partition) % topic->partitions.size();
-    share::Letters letters = share::write_letters(
-        {key_.group, source_, key_.partition, settings_.delivery_limit, shard_.node().clock.wall_ms(),
-         settings_.copies_records,
-         control::needs_keys(*shard_.image(), shard_.values(), shard_.node().node_id, topic->name)},
-        failed_, {records_.bytes, copied_until_, inflated_limit_}, form_);
+    share::Letters letters =
+        share::write_letters({key_.group, source_, key_.partition, settings_.delivery_limit,
+                              shard_.node().clock.wall_ms(), settings_.copies_records},
+                             failed_, {records_.bytes, copied_until_, inflated_limit_}, form_);
+    if (letters.batch.empty()) return done_(letters.written);
     LetterBatch::Letters item{
         topic->name, static_cast<int32_t>(index), std::move(letters.batch),
         [self = shared_from_this(), written = std::move(letters.written)](
@@ -137,6 +150,7 @@ void DeadLetters::create(const std::string& topic) {
     wire::CreateTopicsRequest request;
     request.topics.push_back(auto_created_topic(*name, *cluster.node.values));
     request.topics.back().configs.push_back({"errors.deadletterqueue.group.enable", "true", {}});
+    request.topics.back().configs.push_back({"cleanup.policy", "delete", {}});
     cluster.remote_controller->create_topics(
         std::move(request), [name](const wire::CreateTopicsResponse* made) {
           if (made == nullptr || made->topics.empty()) return;

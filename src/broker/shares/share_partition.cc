@@ -9,7 +9,8 @@ namespace tributary::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kFirstSharePause{50}, kLongestSharePause{5000};
-constexpr std::string_view kDeadLettersBlocked = "dead_letters_blocked";
+constexpr std::string_view kDeadLettersBlocked = "dead_letters_blocked",
+                           kRecordsSkipped = "share_records_skipped";
 
 void count_acks(std::span<const share::Ack> acks, ShareProbe& probe) {
   const std::array<Counter*, 5> by_type{nullptr, &probe.accepted, &probe.released, &probe.rejected,
@@ -155,6 +156,7 @@ void SharePartition::expire_locks() {
 // To be called after each change. It may end this object.
 void SharePartition::settle() {
   if (window_ && window_->has_changes() && !is_storing_ && !state_retry_.armed()) store();
+  report_skipped();
   pass_on();
   if (!users_.empty() || is_storing_ || is_writing_letters_ || letter_retry_.armed()) return;
   if (!window_ || (!window_->has_changes() && window_->next_expiry_ms() == share::kNoLock))
@@ -234,6 +236,20 @@ void SharePartition::write_dead_letters() {
                               if_alive(&SharePartition::dead_letters_written));
 }
 
+// A member that rejects a record knows of it, so only the delivery limit counts.
+void SharePartition::report_skipped() {
+  const bool skips = window_ && window_->first_given_up() >= 0 && !terms().has_dead_letters;
+  if (std::exchange(has_skipped_, skips) == skips) return;
+  if (!skips) return shard().node().problems.clear(kRecordsSkipped, key_.text());
+  shard().node().problems.raise({std::string(kRecordsSkipped), key_.text(),
+                                 fmt::format("share group {:?} skips records of {}-{} that reach the "
+                                             "delivery limit, the first at offset {}. To keep "
+                                             "such records, set its {}",
+                                             key_.group, partition_->name().topic, key_.partition,
+                                             window_->first_given_up(), control::kDeadLetterTopicSetting),
+                                 HealthProblem::Severity::kWarning});
+}
+
 void SharePartition::dead_letters_written(const Result<std::vector<share::Failed>>& written) {
   is_writing_letters_ = false;
   if (written) {
@@ -266,6 +282,7 @@ void SharePartition::end(wire::ErrorCode error) {
   hook_.unlink();
   owner_.read_aheads().take(this);
   if (letter_pause_.count() > 0) shard().node().problems.clear(kDeadLettersBlocked, key_.text());
+  if (has_skipped_) shard().node().problems.clear(kRecordsSkipped, key_.text());
   tell(std::exchange(in_this_write_, {}), {error});
   tell(std::exchange(in_next_write_, {}), {error});
   // The callers of this function still use the object.

@@ -82,6 +82,7 @@ class SharePartition final : public replica::ProgressObserver,
   void watch_locks(int64_t until_ms);
   void expire_locks();
   void write_dead_letters();
+  void report_skipped();
   void dead_letters_written(const Result<std::vector<share::Failed>>& written);
   void settle();
 
@@ -115,7 +116,7 @@ class SharePartition final : public replica::ProgressObserver,
   std::chrono::milliseconds state_pause_{}, letter_pause_{};
   net::TimerQueue::Handle state_retry_, letter_retry_, lock_timer_;
   int64_t lock_timer_ms_ = share::kNoLock;
-  bool is_writing_letters_ = false;
+  bool is_writing_letters_ = false, has_skipped_ = false;
 };
 
 }  // namespace tributary::broker

@@ -28,6 +28,9 @@ class OriginalFinder {
     return record_ && base_ + record_->offset_delta == offset ? &*record_ : nullptr;
   }
 
+  // After find() has returned null: compaction has removed the record, so a later one has replaced it.
+  bool is_compacted(Offset offset) const { return offset <= last_ && (offset < base_ || is_decoded_); }
+
  private:
   bool next_batch(Offset wanted) {
     const auto batch = wire::BatchView::parse(rest_);
@@ -40,12 +43,14 @@ class OriginalFinder {
                                : wire::plain_records(*batch, scratch_, limit_).value_or(ByteView());
     records_ = {plain, plain.empty() ? 0 : batch->record_count()};
     record_ = records_.next();
+    is_decoded_ = record_.has_value();
     return true;
   }
 
   ByteView rest_;
   const size_t limit_;
   Offset base_ = 0, last_ = -1;
+  bool is_decoded_ = false;
   std::vector<uint8_t> scratch_;
   wire::RecordIterator records_{{}, 0};
   std::optional<wire::RecordView> record_;
@@ -74,13 +79,7 @@ void add_letter(wire::BatchBuilder& batch, const LetterOrigin& origin, const Fai
                        as_bytes(form == LetterForm::kOneBare ? kTooLargeForLetter : kGoneForLetter)});
   if (original != nullptr && !original->key && !original->value)
     headers.push_back({wire::kEmptyRecordHeader, as_bytes(std::string_view("true"))});
-  std::optional<ByteView> key = original != nullptr ? original->key : std::nullopt;
-  std::string added_key;
-  if (!key && origin.needs_keys) {
-    added_key = fmt::format("{}:{}:{}:{}", origin.group, origin.topic, partition, place);
-    key = as_bytes(added_key);
-    headers.push_back({wire::kAddedKeyHeader, as_bytes(std::string_view("true"))});
-  }
+  const std::optional<ByteView> key = original != nullptr ? original->key : std::nullopt;
   batch.append(origin.now, key, original != nullptr ? original->value : std::nullopt, headers);
 }
 
@@ -98,13 +97,16 @@ Letters write_letters(const LetterOrigin& origin, std::span<const Failed> failed
   Letters letters;
   for (Failed some : failed) {
     Offset offset = some.first;
-    for (; offset <= some.last && offset < originals.until && has_room(); ++offset)
-      add_letter(batch, origin, some, offset, finder.find(offset), form);
+    for (; offset <= some.last && offset < originals.until && has_room(); ++offset) {
+      const wire::RecordView* original = finder.find(offset);
+      if (original != nullptr || !finder.is_compacted(offset))
+        add_letter(batch, origin, some, offset, original, form);
+    }
     if (offset == some.first) break;
     some.last = offset - 1;
     letters.written.push_back(some);
   }
-  letters.batch = batch.build();
+  if (!batch.empty()) letters.batch = batch.build();
   return letters;
 }
 

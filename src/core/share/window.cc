@@ -227,6 +227,8 @@ void Window::apply(Range& range, AckType type, const Terms& terms) {
 }
 
 void Window::give_back(Range& range, const Terms& terms) {
+  if (!terms.has_dead_letters && range.deliveries >= terms.delivery_limit && first_given_up_ < 0)
+    first_given_up_ = range.first;
   const RecordState exhausted = terms.has_dead_letters ? RecordState::kArchiving : RecordState::kArchived;
   change(range, range.deliveries < terms.delivery_limit ? RecordState::kAvailable : exhausted);
 }

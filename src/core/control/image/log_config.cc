@@ -4,6 +4,8 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/control/current_settings.h"
+#include "tributary/control/protected_topics.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/wire/schema_topics.h"
 
 namespace tributary::control {
@@ -140,6 +142,9 @@ storage::LogConfig resolve_log_config(const Image& image, const config::Values& 
   read_segments(reader, config);
   read_retention(reader, config);
   read_produce_rules(reader, config);
+  if (is_internal_topic(topic) && is_protected(topic, image.find_config(ResourceType::kTopic, topic)))
+    config.retention_bytes = -1;
+  if (reader.text("errors.deadletterqueue.group.enable") == "true") config.compact_policy = false;
   // The topic may be older than the registry.
   if (wire::holds_schemas(topic) && !values.get_string("schema.registry.listen").empty()) {
     config.delete_policy = false;

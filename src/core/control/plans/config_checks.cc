@@ -8,6 +8,9 @@
 #include "tributary/config/archive_store.h"
 #include "tributary/config/resolve.h"
 #include "tributary/config/validate.h"
+#include "tributary/control/protected_topics.h"
+#include "tributary/control/share_settings.h"
+#include "tributary/control/topic_names.h"
 #include "tributary/telemetry/subscription.h"
 #include "tributary/wire/schema_topics.h"
 
@@ -130,6 +133,31 @@ Checked<void> check_schemas(std::string_view topic, const ConfigMap& configs, co
       fmt::format("{} holds the schemas of the registry, so retention must not delete its records.", topic));
 }
 
+// A mirror or a restored topic gets the configs of its original, which may be older than these rules.
+Checked<void> check_cleanup_policy(std::string_view topic, const ConfigMap& configs,
+                                   const SettingNames& touched, const ConfigView& view) {
+  const std::string_view names[] = {"cleanup.policy", "retention.ms", "retention.bytes",
+                                    kTakesDeadLettersSetting};
+  if (std::ranges::none_of(names, [&](std::string_view name) { return touched.contains(name); })) return {};
+  if (find_value(view.cluster(), fmt::format("tributary.mirror.{}", topic)) != nullptr) return {};
+  const std::string policy = view.topic_value("cleanup.policy", &configs).value_or("");
+  const std::string* bytes = find_value(&configs, "retention.bytes");  // the brokers' default does not apply
+  const bool expires =
+      policy.find("delete") != std::string::npos &&
+      (view.topic_value("retention.ms", &configs) != "-1" || (bytes != nullptr && *bytes != "-1"));
+  if (is_internal_topic(topic) && is_protected(topic, &configs) && expires)
+    return refuse(ErrorCode::kInvalidConfig,
+                  fmt::format("Retention would delete the state of idle groups or transactions from {}. To "
+                              "allow that, also set {}=false.",
+                              topic, kProtectedSetting));
+  if (view.topic_value(kTakesDeadLettersSetting, &configs) == "true" &&
+      policy.find("compact") != std::string::npos)
+    return refuse(ErrorCode::kInvalidConfig,
+                  "A dead-letter topic cannot be compacted, because it would keep only the last failure of "
+                  "each key. Set cleanup.policy=delete.");
+  return {};
+}
+
 }  // namespace
 
 Checked<void> check_topic_configs(std::string_view topic, ConfigMap& configs, const SettingNames& touched,
@@ -138,6 +166,7 @@ Checked<void> check_topic_configs(std::string_view topic, ConfigMap& configs, co
       normalize_touched(configs, touched, ErrorCode::kInvalidConfig, config::normalize_topic_config));
   TRIBUTARY_TRY_API(check_tiering(configs, view));
   TRIBUTARY_TRY_API(check_schemas(topic, configs, touched, view));
+  TRIBUTARY_TRY_API(check_cleanup_policy(topic, configs, touched, view));
   return check_compaction_lag(configs, view);
 }
 

@@ -2,8 +2,8 @@
 
 #include <map>
 
+#include "tributary/control/protected_topics.h"
 #include "tributary/wire/records/metadata.h"
-#include "tributary/wire/schema_topics.h"
 
 namespace tributary::control {
 namespace {
@@ -95,11 +95,9 @@ class TopicDeleter {
   }
 
   void remove(const TopicImage& topic) {
-    if (topic.name == wire::kSchemasTopic && !context_.values.get_string("schema.registry.listen").empty())
-      return answer(wire::kSchemasTopic, topic.id,
-                    ApiFault{ErrorCode::kPolicyViolation,
-                             "Records cannot be decoded without the schemas in this topic. To delete it "
-                             "anyway, first restart the controllers without schema.registry.listen."});
+    if (std::string why = why_undeletable(context_.image, context_.values, topic.name); !why.empty())
+      return answer(context_.arena.keep(topic.name), topic.id,
+                    ApiFault{ErrorCode::kPolicyViolation, std::move(why)});
     wire::metadata::RemoveTopicRecord record;
     record.topic_id = topic.id;
     planned_.records.add(record);

@@ -56,7 +56,7 @@ constexpr config::Setting offload_setting(std::string_view name) {
 // clang-format off: one row of the table takes few lines
 constexpr config::Setting kGroupOnlySettings[] = {
     {.name = "errors.deadletterqueue.copy.record.enable", .type = config::ValueType::kBoolean,
-     .default_value = "false", .doc = "Whether the dead-letter records of a share group include the key and the value of the original record."},
+     .default_value = "true", .doc = "Whether the dead-letter records of a share group include the key and the value of the original record."},
     {.name = kDeadLetterTopicSetting, .type = config::ValueType::kString, .default_value = "",
      .doc = "Dead-letter topic for the records that a share group rejects, or that reach its delivery limit."},
     {.name = kShareResetSetting, .type = config::ValueType::kString, .default_value = "latest",
@@ -225,14 +225,6 @@ bool takes_dead_letters(const Image& image, const config::Values& values, NodeId
                         std::string_view topic) {
   return ConfigView(image, values, node)
              .topic_value(kTakesDeadLettersSetting, image.find_config(ResourceType::kTopic, topic)) == "true";
-}
-
-bool needs_keys(const Image& image, const config::Values& values, NodeId node, std::string_view topic) {
-  const std::string policy =
-      ConfigView(image, values, node)
-          .topic_value("cleanup.policy", image.find_config(ResourceType::kTopic, topic))
-          .value_or("");
-  return policy.find("compact") != std::string::npos;
 }
 
 Checked<void> check_group_configs(const ConfigMap& configs, const SettingNames& touched,

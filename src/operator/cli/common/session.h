@@ -29,6 +29,7 @@ class Session : public ops::Session {
   GlobalOptions options;
   Output out;
   Login login;  // is set before open()
+  bool no_confirm = false;
 
   // Checks the global options and prepares the cluster. It sends nothing yet.
   Status open();

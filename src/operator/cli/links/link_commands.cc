@@ -1,4 +1,4 @@
-#include "common/commands.h"
+#include "common/confirm.h"
 #include "links/link_tables.h"
 #include "tributary/ops/text_file.h"
 #include "tributary/ops/typed_json.h"
@@ -25,7 +25,7 @@ template <auto kOperation>
 Status define_link(Session& session, const LinkFileOptions& given) {
   LinkDefineOptions options = static_cast<const LinkDefineOptions&>(given);
   TRIBUTARY_ASSIGN(options.definition, read_link_definition(given));
-  TRIBUTARY_ASSIGN(const LinkChanges changes, kOperation(session, options));
+  TRIBUTARY_ASSIGN(const LinkChanges changes, run_confirmed(session, kOperation, options));
   show_result(session, changes, options, print_link_changes<LinkDefineOptions>);
   return {};
 }
@@ -147,6 +147,7 @@ void add_link_commands(CLI::App& program, Session& session) {
       *link.add_subcommand("create", "Create a link and start copying topics from another cluster");
   add_definition(create, bind(create, session, define_link<link_create>));
   CLI::App& alter = *link.add_subcommand("alter", "Replace the definition of a link")->alias("update");
+  add_no_confirm(alter, session);
   add_definition(alter, bind(alter, session, define_link<link_alter>));
   add_change(link, session, "pause", "Pause copying until 'link resume'", link_pause);
   add_change(link, session, "resume", "Resume a paused link or topic", link_resume);

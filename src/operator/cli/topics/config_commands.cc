@@ -1,4 +1,4 @@
-#include "common/commands.h"
+#include "common/confirm.h"
 #include "topics/config_tables.h"
 #include "tributary/ops/config_verbs.h"
 
@@ -41,7 +41,7 @@ void add_config_commands(CLI::App& program, Session& session) {
   get.add_option("keys", getting.keys, "Names of settings")->type_name("KEY")->required();
 
   CLI::App& set = *config.add_subcommand("set", "Change settings")->alias("alter");
-  auto& setting = bind(set, session, config_set, print_config_changes);
+  auto& setting = bind_confirmed(set, session, config_set, print_config_changes);
   add_target(set, setting.target);
   set.add_option("settings,--add-config", setting.items, "Settings to change")
       ->type_name("KEY=VALUE")
@@ -49,7 +49,7 @@ void add_config_commands(CLI::App& program, Session& session) {
   set.add_flag("-d,--dry,--dry-run", setting.dry_run, "Only show old and new values, and what would be lost");
 
   CLI::App& unset = *config.add_subcommand("unset", "Remove settings, so that their defaults apply");
-  auto& unsetting = bind(unset, session, config_unset, print_config_changes);
+  auto& unsetting = bind_confirmed(unset, session, config_unset, print_config_changes);
   add_target(unset, unsetting.target);
   unset.add_option("keys,--delete-config", unsetting.items, "Names of settings")
       ->type_name("KEY")

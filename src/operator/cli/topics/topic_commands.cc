@@ -1,6 +1,6 @@
 #include "cluster/move_tables.h"
 #include "cluster/move_waits.h"
-#include "common/commands.h"
+#include "common/confirm.h"
 #include "topics/topic_resend.h"
 #include "topics/topic_tables.h"
 #include "topics/topic_trim_prefix.h"
@@ -62,7 +62,7 @@ void add_topic_queries(CLI::App& topic, Session& session) {
 
 void add_delete(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand("delete", "Delete topics and all their records")->alias("rm");
-  auto& options = bind(command, session, topic_delete, print_deleted_topics);
+  auto& options = bind_confirmed(command, session, topic_delete, print_deleted_topics);
   add_names_or_regex(command, options.topics);
   command.add_flag("--if-exists", options.if_exists, "Do not fail if a topic does not exist");
   command.add_option("--topic-id", options.topic_id, "Delete the topic only if it still has this ID")
@@ -72,7 +72,7 @@ void add_delete(CLI::App& topic, Session& session) {
 
 void add_alter_config(CLI::App& topic, Session& session) {
   CLI::App& command = *topic.add_subcommand("alter-config", "Change settings of topics");
-  auto& options = bind(command, session, topic_alter_config, print_altered_topics);
+  auto& options = bind_confirmed(command, session, topic_alter_config, print_altered_topics);
   add_names_or_regex(command, options.topics);
   add_list(command, "-s,--set,--add-config", options.set, "KEY=VALUE", "Change a setting");
   add_list(command, "-d,--delete,--delete-config", options.remove, "KEY", "Reset a setting to its default");

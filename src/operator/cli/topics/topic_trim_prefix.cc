@@ -1,33 +1,23 @@
 #include "topics/topic_trim_prefix.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
-#include <iostream>
-
-#include "common/commands.h"
+#include "common/confirm.h"
 #include "topics/topic_tables.h"
-#include "tributary/base/streams.h"
-#include "tributary/client/interrupt.h"
 
 namespace tributary::cli {
 namespace {
 
 // Asks on the terminal. A script has to use --no-confirm.
 Status confirm_trims(Session& session, const std::vector<PlannedTrim>& trims) {
-  if (isatty(STDIN_FILENO) == 0) {
+  if (!is_at_terminal()) {
     return fail(Errc::kInvalidArgument, "this deletes records; add --no-confirm to proceed");
   }
   note_trimmed_records(session, trims);
   session.report.pass_footnotes();
   Offset records = 0;
   for (const PlannedTrim& trim : trims) records += std::max<Offset>(0, trim.offset - trim.start);
-  print_error(fmt::format("Delete up to {} records in {} partitions? [y/N] ", records, trims.size()));
-  std::string answer;
-  pollfd input{STDIN_FILENO, POLLIN, 0};
-  if (Interrupt::poll({&input, 1}, std::chrono::hours(24)) > 0) std::getline(std::cin, answer);
-  if (answer == "y" || answer == "Y" || answer == "yes") return {};
-  return fail(Errc::kBusy, "not confirmed; nothing was deleted");
+  return ask_to_confirm(fmt::format("Delete up to {} records in {} partitions?", records, trims.size()));
 }
 
 }  // namespace

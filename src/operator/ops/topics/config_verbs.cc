@@ -85,8 +85,6 @@ void warn_of_dead_letter_topic(Session& session, const std::vector<ConfigChange>
           "warning: the group cannot write dead-letter records yet, so failed records will pile up until "
           "they block its partitions: " +
           fault);
-    if (const auto warning = compacted_letters_warning(session, one.value))
-      session.report.warn_last(*warning);
   }
 }
 

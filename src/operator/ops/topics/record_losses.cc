@@ -218,6 +218,7 @@ void note_retention_losses(Session& session, Metadata topics,
                       topic));
   }
   add_warnings(session.report, compacted);
+  if (!compacted.empty()) session.report.expect_loss();
   const auto note_mirrors = [&] {
     session.report.footnote(
         "mirrors in other clusters would follow this change and delete the same records, unless they have "
@@ -241,6 +242,7 @@ void note_retention_losses(Session& session, Metadata topics,
     records += loss.records;
     uncounted += loss.uncounted;
   }
+  if (records + uncounted > 0) session.report.expect_loss();
   std::vector<std::string> lines;
   if (worst_first.size() > 1)
     lines.push_back(fmt::format("{} topics would retain less data; about {} would be deleted now{}",

@@ -5,6 +5,7 @@
 #include "topics/declared_facts.h"
 #include "topics/record_losses.h"
 #include "transactions/transactions.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/link/plan.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/spans.h"
@@ -88,6 +89,24 @@ std::string loss_of_topic(const TopicInfo& topic, std::optional<uint64_t> record
                      partitions == 1 ? "" : "s", held);
 }
 
+// A login that may not read the configs learns it from the deletion.
+std::set<std::string> find_protected(Session& session, const Metadata& topics) {
+  std::vector<ConfigResource> resources;
+  for (const TopicInfo& topic : topics.topics)
+    resources.push_back({ConfigResource::Type::kTopic, topic.name});
+  Session side;
+  side.open(session.cluster().options());
+  const auto lists = describe_configs(side, resources, {std::string(control::kProtectedSetting)});
+  std::set<std::string> names;
+  for (size_t i = 0; lists && i < lists->size(); ++i) {
+    control::ConfigMap own;
+    for (const ConfigEntry& entry : (*lists)[i])
+      if (!entry.is_default()) own[entry.name] = entry.value.value_or("");
+    if (control::is_protected(resources[i].name, &own)) names.insert(resources[i].name);
+  }
+  return names;
+}
+
 // DeleteTopics cannot only check a request. A topic whose leaders are down can be deleted all the same.
 Result<std::vector<TopicOutcome>> preview_topic_deletion(Session& session, const Metadata& topics) {
   TRIBUTARY_ASSIGN(const int32_t controller, session.cluster().controller());
@@ -96,14 +115,22 @@ Result<std::vector<TopicOutcome>> preview_topic_deletion(Session& session, const
                   "delete.topic.enable") == "false";
   const auto spans = list_spans(session.cluster(), topics, {});
   if (!spans && spans.error().code == Errc::kCancelled) return tl::unexpected(spans.error());
+  const std::set<std::string> guarded = find_protected(session, topics);
   std::vector<TopicOutcome> outcomes;
   for (const TopicInfo& topic : topics.topics) {
-    const wire::ErrorCode code = is_disabled ? wire::ErrorCode::kTopicDeletionDisabled : topic.error;
-    outcomes.push_back(reported_outcome(session.report, topic.name, code,
-                                        is_disabled ? "delete.topic.enable is false" : ""));
+    using Verdict = std::pair<wire::ErrorCode, std::string_view>;
+    const auto [code, why] =
+        is_disabled ? Verdict(wire::ErrorCode::kTopicDeletionDisabled, "delete.topic.enable is false")
+        : guarded.contains(topic.name)
+            ? Verdict(wire::ErrorCode::kPolicyViolation,
+                      "the topic is protected; set tributary.protected=false for it first")
+            : Verdict(topic.error, "");
+    outcomes.push_back(reported_outcome(session.report, topic.name, code, why));
     outcomes.back().id = topic.id;
-    if (code == wire::ErrorCode::kNone)
-      session.report.footnote(loss_of_topic(topic, count_offsets(topic, spans)));
+    if (code != wire::ErrorCode::kNone) continue;
+    const auto records = count_offsets(topic, spans);
+    session.report.footnote(loss_of_topic(topic, records));
+    if (records != 0) session.report.expect_loss();
   }
   DoomedRecords doomed;
   for (const auto& [id, entry] : spans.value_or(Spans())) {

@@ -118,6 +118,7 @@ TEST_P(GroupsRestart, ViewOfAnEarlierLog_IsMadeAnew) {
   broker_.start();
   {
     Client client = broker_.client();
+    set_configs(client, kTopicConfigs, "__consumer_offsets", {{"tributary.protected", "false"}});
     client.call<wire::DeleteTopicsResponse>(delete_request("__consumer_offsets"), 6);
     ASSERT_EQ(find_coordinator(client, "g"), ErrorCode::kNone);
   }

@@ -278,6 +278,7 @@ TEST_P(Groups, OffsetsTopicDeleted_CoordinatorsGoAndComeAgain) {
   ASSERT_EQ(find_coordinator(client_, "g"), ErrorCode::kNone);
   ASSERT_EQ(commit(client_, {"g"}, topic, 0, 5), ErrorCode::kNone);
   join_alone(client_, "m");
+  set_configs(client_, kTopicConfigs, "__consumer_offsets", {{"tributary.protected", "false"}});
   client_.call<wire::DeleteTopicsResponse>(delete_request("__consumer_offsets"), 6);
   EXPECT_EQ(commit(client_, {"g"}, topic, 0, 6), ErrorCode::kNotCoordinator);
   ASSERT_EQ(find_coordinator(client_, "g"), ErrorCode::kNone);

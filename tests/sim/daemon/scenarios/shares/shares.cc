@@ -332,23 +332,73 @@ void dead_letter_is_too_large(Site& site) {
        {"1 dead-letter record without a key or value", "partition 0, offset 1"});
 }
 
-// The jobs have no keys, so their letters get some. A replay takes them away again.
-void dead_letter_topic_is_compacted(Site& site) {
+void dead_letter_topic_cannot_be_compacted(Site& site) {
   start(site);
-  create_jobs(site, kLetters);
-  site.tool("topic create dlq.jobs -c {} -c cleanup.policy=compact", kTakesLetters);
+  const char* refusal = "cannot be compacted";
+  says(site.attempt("topic create dlq.jobs -c {} -c cleanup.policy=compact", kTakesLetters), 1, {refusal});
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  says(site.attempt("topic alter-config dlq.jobs --append cleanup.policy=compact"), 1, {refusal});
+  site.tool("topic create table -c cleanup.policy=compact");
+  says(site.attempt("topic alter-config table --set {}", kTakesLetters), 1, {refusal});
+}
+
+// The brokers' default changes afterwards. The jobs have no keys, which a compacted log would refuse.
+void dead_letters_are_not_compacted_by_default(Site& site) {
+  start(site);
+  create_jobs(site, "errors.deadletterqueue.topic.name=dlq.jobs");
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  site.tool("config set --broker-defaults log.cleanup.policy=compact");
   Worker worker(site);
   EXPECT(worker.take() == "0-9" && worker.reject(0, 9));
-  EVENTUALLY(worker.start() == 10);
   site.expect_records("dlq.jobs", Range{0, 10});
-  const std::string warning = "only the last dead-letter record for each key";
-  says(site.attempt("replay dlq.jobs --into again --keep-timestamps --wait"), 0, {warning});
-  site.expect_records("again", Range{0, 10});
-  EXPECT(has(site.tool("consume again -n 1 --output json"), R"("key":null)"));
-  says(site.attempt("config set --group others {}", kLetters), 0, {warning});
-  EXPECT(has(site.tool("cluster health"), "dead-letter topic dlq.jobs is compacted"));
-  site.tool("topic alter-config dlq.jobs --set cleanup.policy=delete");
-  EVENTUALLY(!has(site.cluster.http(site[1], "/metrics").output, R"(kind="dead_letters_compacted")"));
+}
+
+void aborted_records_get_no_dead_letters(Site& site) {
+  start(site);
+  create_jobs(site, kLetters);
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.accept(0, 9));
+  Teller aborted(site, "aborted"), committed(site, "committed");
+  committed.send("jobs", 10);
+  aborted.send("jobs", 11);
+  committed.send("jobs", 12);
+  EVENTUALLY(worker.take() == "10-12");
+  EXPECT(worker.reject(10, 12));
+  THROUGHOUT(kSecond, site.read("dlq.jobs").empty());
+  aborted.abort();
+  committed.commit();
+  site.expect_records("dlq.jobs", {"<value-10>", "<value-12>"});
+  EVENTUALLY(worker.start() >= 13);
+}
+
+// Compaction has left the first and the last record of a batch.
+void compacted_offsets_get_no_dead_letters(Site& site) {
+  site.settings["log.cleaner.backoff.ms"] = "200";
+  start(site);
+  site.tool(
+      "topic create jobs -c cleanup.policy=compact -c segment.ms=100 -c min.cleanable.dirty.ratio=0.01");
+  site.tool("topic create dlq.jobs -c {}", kTakesLetters);
+  site.tool("config set --group workers {} {}", kEarliest, kLetters);
+  site.feed("a 0\nb 1\nb 2\nb 3\n").tool(R"(produce jobs -f '%k %v\n')");
+  os::sleep(kSecond);
+  site.feed("c 4\n").tool(R"(produce jobs -f '%k %v\n')");
+  EVENTUALLY(site.read("jobs").size() == 3);
+  Worker worker(site);
+  EXPECT(worker.take() == "0-3" && worker.reject(0, 3));
+  site.expect_records("dlq.jobs", {"0", "3"});
+}
+
+void skipped_records_are_reported(Site& site) {
+  start(site);
+  create_jobs(site, "share.delivery.count.limit=2");
+  Worker worker(site);
+  EXPECT(worker.take() == "0-9" && worker.reject(0, 4) &&
+         worker.acknowledge(AckType::kRelease, 5, 9) == kNone);
+  EXPECT(!has(site.tool("cluster health"), "skips records"));
+  EXPECT(worker.take() == "5-9#2" && worker.acknowledge(AckType::kRelease, 5, 9) == kNone);
+  EVENTUALLY(has(site.tool("cluster health"),
+                 "skips records of jobs-0 that reach the delivery limit, the first at offset 5"));
 }
 
 void dead_letter_topic_demands_a_schema(Site& site) {
@@ -689,7 +739,11 @@ const Subject kSubject("shares", {SCENARIO(latest_is_stored),
                                   SCENARIO(dead_letters_wait_for_the_high_watermark),
                                   SCENARIO(dead_letter_topic_is_forbidden),
                                   SCENARIO(dead_letter_is_too_large),
-                                  SCENARIO(dead_letter_topic_is_compacted),
+                                  SCENARIO(dead_letter_topic_cannot_be_compacted),
+                                  SCENARIO(dead_letters_are_not_compacted_by_default),
+                                  SCENARIO(aborted_records_get_no_dead_letters),
+                                  SCENARIO(compacted_offsets_get_no_dead_letters),
+                                  SCENARIO(skipped_records_are_reported),
                                   SCENARIO(dead_letter_topic_demands_a_schema),
                                   SCENARIO(dead_letters_do_not_multiply),
                                   SCENARIO(blocked_letters_end_with_their_group),

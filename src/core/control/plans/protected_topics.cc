@@ -1,0 +1,87 @@
+#include "tributary/control/protected_topics.h"
+
+#include <fmt/format.h>
+
+#include "image/config_view.h"
+#include "tributary/base/json.h"
+#include "tributary/control/share_settings.h"
+#include "tributary/control/topic_names.h"
+#include "tributary/wire/schema_topics.h"
+
+namespace tributary::control {
+namespace {
+
+nlohmann::json member_of(const nlohmann::json& object, const char* name) {
+  return object.is_object() ? object.value(name, nlohmann::json()) : nlohmann::json();
+}
+
+// A restore saves the records of a topic before it replaces the topic.
+bool is_being_replaced(const ConfigMap* defaults, const std::string& topic) {
+  const std::string* text = find_value(defaults, "tributary.mirror." + topic);
+  const nlohmann::json record = read_json(text != nullptr ? *text : "");
+  return find_value(defaults, "tributary.recovery." + topic) != nullptr ||
+         (member_of(record, "link") == "@archive" && member_of(record, "state") != "promoted");
+}
+
+// Returns who writes dead letters to the topic, or an empty text.
+std::string writer_of_dead_letters(const Image& image, const ConfigMap* defaults, const std::string& topic) {
+  constexpr std::string_view kLinkPrefix = "tributary.link.";
+  for (auto at = image.configs().lower_bound(ConfigResource{ResourceType::kGroup, ""});
+       at != image.configs().end() && at->first.type == ResourceType::kGroup; ++at) {
+    const std::string* name = find_value(at->second.get(), kDeadLetterTopicSetting);
+    if (name != nullptr && *name == topic)
+      return fmt::format("share group {:?}. Change its {} first", at->first.name, kDeadLetterTopicSetting);
+  }
+  if (defaults == nullptr) return {};
+  for (auto at = defaults->lower_bound(kLinkPrefix);
+       at != defaults->end() && at->first.starts_with(kLinkPrefix); ++at) {
+    if (at->second.find(topic) == std::string::npos) continue;
+    for (const nlohmann::json& flow : member_of(read_json(at->second), "flows")) {
+      if (member_of(flow, "dead_letter") == topic)
+        return fmt::format("link {}. Change or delete the link first", at->first.substr(kLinkPrefix.size()));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+bool is_protected(std::string_view topic, const ConfigMap* configs) {
+  const std::string* own = find_value(configs, kProtectedSetting);
+  return own != nullptr ? *own == "true" : is_internal_topic(topic);
+}
+
+std::string why_undeletable(const Image& image, const config::Values& values, const std::string& topic) {
+  const ConfigMap* defaults = image.find_config(ResourceType::kBroker, "");
+  if (topic == wire::kSchemasTopic && !values.get_string("schema.registry.listen").empty())
+    return "Records cannot be decoded without the schemas in this topic. To delete it anyway, first restart "
+           "the controllers without schema.registry.listen.";
+  if (is_being_replaced(defaults, topic)) return {};
+  if (is_protected(topic, image.find_config(ResourceType::kTopic, topic)))
+    return fmt::format("{} To delete it anyway, first set {}=false for it.",
+                       is_internal_topic(topic)
+                           ? "The brokers keep the state of all groups or transactions in this topic."
+                           : "This topic is protected.",
+                       kProtectedSetting);
+  const std::string writer = writer_of_dead_letters(image, defaults, topic);
+  return writer.empty() ? "" : fmt::format("This is the dead-letter topic of {}.", writer);
+}
+
+wire::DeleteTopicsResponse refuse_undeletable(const Image& image, const config::Values& values,
+                                              wire::DeleteTopicsRequest& request, wire::Arena& arena) {
+  wire::DeleteTopicsResponse response;
+  const auto refuses = [&](const TopicPtr& topic) {
+    const std::string why = topic ? why_undeletable(image, values, topic->name) : "";
+    if (!why.empty())
+      response.responses.push_back(
+          {arena.keep(topic->name), topic->id, wire::ErrorCode::kPolicyViolation, arena.keep(why), {}});
+    return !why.empty();
+  };
+  std::erase_if(request.topic_names, [&](std::string_view name) { return refuses(image.find_topic(name)); });
+  std::erase_if(request.topics, [&](const auto& one) {
+    return refuses(one.name ? image.find_topic(*one.name) : image.find_topic(one.topic_id));
+  });
+  return response;
+}
+
+}  // namespace tributary::control

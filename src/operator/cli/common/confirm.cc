@@ -1,0 +1,39 @@
+#include "common/confirm.h"
+
+#include <unistd.h>
+
+#include <iostream>
+
+#include "tributary/base/streams.h"
+#include "tributary/client/interrupt.h"
+
+namespace tributary::cli {
+
+bool is_at_terminal() { return isatty(STDIN_FILENO) != 0; }
+
+Status ask_to_confirm(std::string_view question) {
+  print_error(fmt::format("{} [y/N] ", question));
+  std::string answer;
+  pollfd input{STDIN_FILENO, POLLIN, 0};
+  if (Interrupt::poll({&input, 1}, std::chrono::hours(24)) > 0) std::getline(std::cin, answer);
+  if (answer == "y" || answer == "Y" || answer == "yes") return {};
+  return fail(Errc::kBusy, "not confirmed; nothing was deleted");
+}
+
+// A question that goes into a file or a pipe would never be answered.
+Status confirm_losses(Session& session, const std::function<void(ops::Session&)>& dry_run) {
+  if (session.no_confirm || !is_at_terminal() || isatty(STDERR_FILENO) == 0) return {};
+  ops::Session side;
+  side.open(session.cluster().options());
+  dry_run(side);
+  if (!side.report.loses_records()) return {};
+  side.report.pass_footnotes();
+  for (const Remark& remark : side.report.remarks()) session.report.note(remark.text);
+  return ask_to_confirm("Delete these records?");
+}
+
+void add_no_confirm(CLI::App& command, Session& session) {
+  command.add_flag("--no-confirm", session.no_confirm, "Do not ask on a terminal before records are deleted");
+}
+
+}  // namespace tributary::cli
