@@ -145,7 +145,8 @@ std::optional<std::string_view> misspelled_retention(std::string_view name) {
   static const std::vector<std::string_view> kKeepRecords = {
       "log.cleanup.policy",    "log.retention.bytes", "log.retention.hours",
       "log.retention.minutes", "log.retention.ms",    "offsets.retention.minutes"};
-  return nearest(name, kKeepRecords);
+  const auto meant = nearest(name, kKeepRecords);
+  return meant ? meant : nearest(fmt::format("log.{}", name), kKeepRecords);
 }
 
 }  // namespace

@@ -36,7 +36,8 @@ TEST_F(SettingsOfShareGroups, NoneSet_AreKafkasDefaults) {
   EXPECT_EQ(found.most_locks, 2'000);
   EXPECT_EQ(found.reset, ShareSettings::Reset::kLatest);
   EXPECT_TRUE(found.may_renew);
-  EXPECT_FALSE(found.reads_committed || found.copies_records);
+  EXPECT_FALSE(found.reads_committed);
+  EXPECT_TRUE(found.copies_records) << "unlike in Kafka";
   EXPECT_EQ(found.dead_letter_topic, "");
 }
 

@@ -136,7 +136,8 @@ TEST_F(LogReadTest, CacheEndsAtAnyByte_IsNoCorruption) {
   }
   std::vector<uint8_t> buffer(10000);
   const auto is_sound = [](const auto& result) { return result || result.error().code == Errc::kWouldBlock; };
-  for (const DirectoryEntry& file : *fs_.list("/logs/t-0")) {
+  const std::vector<DirectoryEntry> files = fs_.list("/logs/t-0").value();
+  for (const DirectoryEntry& file : files) {
     for (uint64_t cached = 1; cached < 400; ++cached) {
       const Offset offset = static_cast<Offset>(cached % 20);
       const auto read = [&](ReadMode mode) {

@@ -299,7 +299,7 @@ void old_machines_return(Site& site) {
   const Words stored = keys_with({});
   admit_all();
   EVENTUALLY(has(eu.attempt("cluster health").output, "has replaced this one"));
-  says(platform.run("recover", "eu"), 1, {"has replaced this one"});
+  EVENTUALLY(says(platform.run("recover", "eu"), 1, {"has replaced this one"}));  // each broker finds it out
   THROUGHOUT(3 * kSecond, keys_with({}) == stored);
   platform.take_disks("eu");
   platform.start_with(new_disks);
