@@ -66,7 +66,7 @@ tributary_room(io/client LINKS tributary_transport tributary_sasl)
 tributary_room(io/registry COLD ALONE remote_schemas through_brokers LINKS tributary_client tributary_schema)
 tributary_room(io/net LINKS tributary_storage tributary_client tributary_asio spdlog::spdlog resolv)
 
-tributary_room(stores/cloud COLD LINKS tributary_http tributary_crypto nlohmann_json::nlohmann_json)
+tributary_room(stores/cloud COLD LINKS tributary_http tributary_crypto nlohmann_json::nlohmann_json spdlog::spdlog)
 tributary_room(stores/s3 COLD LINKS tributary_cloud pugixml)
 tributary_room(stores/azure COLD LINKS tributary_cloud pugixml)
 tributary_room(stores/gcs COLD LINKS tributary_s3)

@@ -190,8 +190,8 @@ groups:
         annotations:
           summary: "Records of {{ $labels.topic }} have been waiting {{ $value }} s to be archived"
           description: >-
-            If the cluster were lost now, these records could not be restored. Disks also fill up with records that should only be
-            in the archive. tributary archive status shows the reason
+            If the cluster were lost now, these records could not be restored. Retention keeps them, so the disks
+            fill up. tributary archive status shows the reason
       - alert: HourlyFilesBehind
         expr: tributary_archive_hourly_lag_seconds > 3 * 3600
         for: 10m
@@ -213,16 +213,13 @@ groups:
             tributary archive status shows the link. Make its source cluster available again, or stop waiting for it with tributary
             link waive
       - alert: ArchiveLostRecords
-        expr: >-
-          increase(tributary_archive_lost_offsets_total[10m]) > 0
-          or (tributary_archive_lost_offsets_total > 0
-          unless tributary_archive_lost_offsets_total == last_over_time(tributary_archive_lost_offsets_total[1h] offset 10m))
+        expr: tributary_archive_unaccepted_lost_offsets > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} deleted {{ $value }} offsets before they were archived"
           description: >-
-            The archive has a gap at these offsets. The broker's log lists the partitions. Raise retention.ms or
-            tributary.archive.max.waiting.bytes, so that brokers keep records through the longest expected outage of the archive
+            The broker needed the disk space while uploads were failing. tributary archive status names the partitions and offsets.
+            The alert lasts until you run tributary archive verify TOPIC --accept-gaps
 
   - name: tributary-controllers
     rules:

@@ -392,7 +392,8 @@ constexpr Setting kRows[] = {
             "the default, and switch to the region that the store reports."},
     {.name = "tributary.archive.topics", .type = kList,      .default_value = "", .allowed = "@patterns", .scope = kClusterWide,
      .reloadable = true, .own = true, .listed = false,
-     .doc = "Topics to copy to the archive in the object store, as regular expressions that match the whole name."},
+     .doc = "Topics to copy to the archive in the object store, as regular expressions that match the whole name. "
+            "Group offsets and schemas are then archived too."},
     {.name = "tributary.credentials.NAME.hosts", .type = kList, .reloadable = true,
      .own = true, .listed = false,
      .doc = "Brokers to which a link may send these credentials: host names, `*.DOMAIN`, IP addresses or networks."},

@@ -1,5 +1,7 @@
 #include "bucket.h"
 
+#include <algorithm>
+
 namespace tributary::stores {
 
 Bucket::Bucket(cloud::Client client, const std::string& prefix, const std::string& hourly_prefix)
@@ -14,14 +16,30 @@ Result<std::string> Bucket::key_for_writing(const std::string& key) {
   return prefix + key.substr(folder.head.size());
 }
 
+// A write-once bucket refuses even the same bytes again: a mark that an earlier leader has stored, or an
+// object whose first attempt has arrived without an answer.
 Status Bucket::put(const std::string& key, ByteView content) {
   TRIBUTARY_ASSIGN(const std::string stored, key_for_writing(key));
-  return client_.put(stored, content);
+  Status written = client_.put(stored, content);
+  if (written || written.error().code != Errc::kInvalidArgument) return written;
+  const auto there = client_.get(stored, 0, content.size() + 1);
+  return there && std::ranges::equal(*there, content) ? Status{} : written;
 }
 
+// Such a bucket may also refuse the write before it looks at the condition.
 Status Bucket::put_new(const std::string& key, ByteView content) {
   TRIBUTARY_ASSIGN(const std::string stored, key_for_writing(key));
-  return client_.put_new(stored, content);
+  Status written = client_.put_new(stored, content);
+  if (written || written.error().code != Errc::kInvalidArgument) return written;
+  // A store without conditional writes refuses them too, but it takes the same bytes in a plain write.
+  const auto there = client_.get(stored);
+  if (!there || client_.put(stored, *there)) return written;
+  return fail(Errc::kExists, written.error().message);
+}
+
+Status Bucket::replace(const std::string& key, ByteView content) {
+  TRIBUTARY_ASSIGN(const std::string stored, key_for_writing(key));
+  return client_.replace(stored, content);
 }
 
 Status Bucket::remove(const std::string& key) {

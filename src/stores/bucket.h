@@ -12,6 +12,7 @@ class Bucket final : public archive::ObjectStore {
 
   Status put(const std::string& key, ByteView content) override;
   Status put_new(const std::string& key, ByteView content) override;
+  Status replace(const std::string& key, ByteView content) override;
   Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) override;
   Result<archive::Listing> list(const archive::ListRequest& request) override;
   Status remove(const std::string& key) override;

@@ -9,6 +9,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (listing) {
     for (const auto& object : listing->objects) TRIBUTARY_ASSERT(!object.key.empty());
   }
+  if (const auto versions = s3::parse_version_listing({data, size}, "k")) {
+    for (const auto& version : versions->newest_first) TRIBUTARY_ASSERT(!version.id.empty());
+  }
   const s3::StoreError error({400, {}, {data, data + size}});
   TRIBUTARY_ASSERT(!error.failure({cloud::Verb::kGet, "us-east-1", {}}).error.message.empty());
   return 0;

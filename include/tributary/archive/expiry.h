@@ -15,6 +15,10 @@ struct ExpiryRule {
   TimestampMs before = 0;   // objects whose records are all older may go; 0: none
   bool is_hourly = false;   // but not before hourly files have their records
   bool is_deleted = false;  // the topic is deleted: its marks and manifests go with its last records
+  // The objects are no backup. They also go once DeleteRecords has hidden them, or later ones have
+  // `most_bytes`.
+  bool is_only_tiered = false;
+  int64_t most_bytes = -1;  // of a partition; -1: no limit
 };
 using ExpiryRules = std::function<Result<ExpiryRule>(const std::string& topic, const Uuid& id)>;
 
@@ -26,6 +30,9 @@ struct Expired {
 // Calls `rule_for` once for each topic, after it has seen that there is something of it. If the store refuses
 // to delete an object, the other topics still have their turn. Other errors end the pass.
 Expired expire(ObjectStore& store, const std::string& cluster_id, const ExpiryRules& rule_for);
+// The same for one topic.
+Expired expire_topic(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
+                     const Uuid& id, const ExpiryRule& rule);
 
 // Deletes everything below CLUSTER/TOPIC/TOPIC-ID/, as long as `is_still_wanted` returns true. The newest
 // records of a partition go first, and the manifests go last. So an interrupted call leaves a valid archive.

@@ -1,5 +1,5 @@
-// A gap is a range of offsets that the archive should have, and lacks: somebody deleted an object, or
-// retention deleted records before they were uploaded.
+// A gap is a range of offsets that the archive should have, and lacks: somebody deleted an object, or a
+// broker gave records up before they were uploaded, because its disk was filling.
 //
 // Compaction makes no gap, because the name of an object covers the removed offsets too. Offsets that
 // DeleteRecords hides, or that an Absence names, are no gap either.
@@ -25,6 +25,9 @@ std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline&
 inline bool lacks_end_mark(const SegmentListing& stored) {
   return (stored.has_marked_start() || stored.objects.empty()) && !stored.last_end;
 }
+
+// An operator has accepted that records may be missing at the end, with a gap that reaches this offset.
+inline constexpr Offset kAnyEnd = INT64_MAX;
 
 // Returns the parts of `ranges` that are in none of `others`.
 std::vector<OffsetRange> without(const std::vector<OffsetRange>& ranges, const std::set<OffsetRange>& others);

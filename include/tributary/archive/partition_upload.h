@@ -28,9 +28,9 @@ class UploadHost {
   virtual void submit() = 0;
   // The host must call on_interval() after tributary.archive.interval.ms, or earlier.
   virtual void start_interval() = 0;
-  // next(), deletable_end() or retention_hold() has changed.
+  // next(), deletable_end() or is_stalled() has changed.
   virtual void on_archived() = 0;
-  // Retention has deleted these offsets before their upload.
+  // These offsets were deleted before their upload.
   virtual void on_lost(const OffsetRange& offsets) = 0;
 };
 
@@ -76,9 +76,8 @@ class PartitionUpload {
   // Ends an UploadTask, whose object had `bytes` and the offsets below `next`.
   void on_uploaded(Offset next, uint64_t bytes);
 
-  // The topic is being deleted. Returns the upload of the rest of the log. Nothing else may be called
-  // afterwards.
-  LastTask last_task();
+  // The topic is being deleted.
+  LastTerm last_term() const;
 
   // ---- the state
 
@@ -90,9 +89,10 @@ class PartitionUpload {
   // Retention of a tiered topic deletes nothing at or above this offset. The store's word counts only if the
   // store `is_trusted`.
   Offset deletable_end(bool is_trusted) const;
-  // Retention of a topic that is only backed up waits at this offset, while the uploads make progress and
-  // little waits. Otherwise a backup that fails would fill the disks. INT64_MAX: retention does not wait.
-  Offset retention_hold() const;
+  // Retention of a topic that is only backed up waits at this offset. INT64_MAX: the topic is tiered.
+  Offset retention_hold() const { return options_.is_tiered ? INT64_MAX : deletable_end(true); }
+  // Records could be uploaded, but a whole interval has passed without progress.
+  bool is_stalled() const { return is_stalled_ && has_stable_records(); }
   bool has_work_below_next() const { return !repairs_.empty() || !absent_.empty() || has_unmarked_loss_; }
   bool is_idle() const { return next_ == host_.log().end_offset() && !has_work_below_next(); }
   bool has_start_mark() const { return has_start_mark_; }  // see Absence

@@ -110,6 +110,7 @@ struct SegmentListing {
   std::optional<Offset> diverged = {};    // see mark_diverged()
   bool had_gap = false;                   // see mark_gap()
   std::map<Offset, bool> compacted = {};  // see mark_compacted(); true: it is accepted
+  std::set<OffsetRange> lost = {};        // see mark_lost()
 
   bool has_marked_start() const { return !absent.empty() && absent.begin()->offsets.from == 0; }
   // Adds the object with this name, which is without the partition's prefix. Names must come in order.
@@ -141,13 +142,18 @@ Status mark_end(ObjectStore& store, const PartitionAddress& address, const LogEn
 // Records that a leader has found a gap, so that the next leader looks for it at once. The mark is
 // gap-FROM-UNTIL.
 Status mark_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
+// Records that a broker has deleted these offsets without knowing them archived. Those that no object has are
+// a gap, whatever an Absence says. The mark is lost-FROM-UNTIL.
+Status mark_lost(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets);
+// Takes an object out of all listings, without deleting it. The mark is outdated-NAME, without ".log".
+Status mark_outdated(ObjectStore& store, const PartitionAddress& address, const SegmentObject& object);
 // Records that the operator knows of a gap. Readers still report it. The mark is accepted-FROM-UNTIL.
 Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap);
 // Records that the cleaner may have removed tombstones from this offset on before they were uploaded. The
 // earlier objects then have keys that the log has deleted. The mark is compacted-OFFSET, and
 // compacted-OFFSET-accepted says that the operator knows.
 Status mark_compacted(ObjectStore& store, const PartitionAddress& address, Offset offset, bool is_accepted);
-// Removes the absences and accepted gaps that `expired`, which begins at offset 0, includes.
+// Removes the absences, losses and accepted gaps that `expired`, which begins at offset 0, includes.
 Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, const Absence& expired);
 // The mark is tiering-EPOCH-NUMBER-START, or tiering-EPOCH-NUMBER.
 Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const TieringMark& mark);

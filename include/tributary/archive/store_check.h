@@ -13,12 +13,14 @@ std::string_view name_of(Ability ability);  // "write", "list", "read a range" a
 // Writing, listing and reading are always tried.
 struct CheckOptions {
   bool conditional_write = false;
-  bool remove = false;
+  bool remove = false;  // not in a write-once bucket
+  int64_t now_ms = 0;
 };
 
 struct CheckedAbility {
   Ability ability;
-  std::string fault;  // empty: the store has passed
+  std::string fault;           // empty: the store has passed
+  bool is_write_once = false;  // of kWrite: the store takes new objects, but replaces none
 };
 // Replaces the object `key` with content that depends on `unique`, and looks for it. Only one check at a time
 // may use a key. If the store cannot write, nothing else is tried.

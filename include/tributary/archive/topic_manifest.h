@@ -23,13 +23,15 @@ struct TopicManifest {
   std::string record = {}, layout = {};
   int32_t replicas = 0;  // 0: not known
 
+  bool is_tiered() const;
   // Such a topic is uploaded even while its cluster is held, because the disks may be too small for it.
-  bool is_tiered_restore() const;
+  bool is_tiered_restore() const { return is_tiered() && !restored_from.empty(); }
   // Returns the offset below which the partition has the same records as in `restored_from`.
   Offset restored_until(int32_t partition) const;
   bool operator==(const TopicManifest&) const = default;
 };
 std::string to_json(const TopicManifest& manifest);
+Result<TopicManifest> parse_manifest(std::string_view text);
 std::string manifest_key(const std::string& cluster_id, const std::string& topic, const Uuid& id,
                          TimestampMs now, uint64_t unique);
 
@@ -51,6 +53,14 @@ Result<std::vector<ArchivedTopic>> find_topic(ObjectStore& store, const std::str
 Status mark_deleted(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
                     const Uuid& id, TimestampMs now);
 bool is_deletion_mark(std::string_view name);
+
+// Records that the objects of a tiered topic are also a backup, with the empty object
+// CLUSTER/TOPIC/TOPIC-ID/backup. They then outlast the topic and its retention, even if the topic is no
+// longer chosen for the archive.
+Status mark_backup(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
+                   const Uuid& id);
+Result<bool> was_backed_up(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
+                           const Uuid& id);
 
 // Returns the names of what is below `path`: clusters in "", or topics in "CLUSTER/".
 Result<std::vector<std::string>> list_names(ObjectStore& store, const std::string& path);

@@ -45,7 +45,18 @@ std::string start_after(const ListRequest& request);
 // Returns the same place for stores that begin at the key they are given.
 std::string start_from(const ListRequest& request);
 
-enum class Verb { kPut, kPutNew, kGet, kList, kRemove };
+// A versioned bucket keeps an object that was replaced or deleted.
+struct Version {
+  std::string id;
+  bool is_current = false;
+  bool is_deletion = false;  // it only hides the earlier ones
+};
+struct Versions {
+  std::vector<Version> newest_first;
+  bool is_complete = true;
+};
+
+enum class Verb { kPut, kPutNew, kGet, kList, kRemove, kListVersions };
 
 inline bool is_put(Verb verb) { return verb == Verb::kPut || verb == Verb::kPutNew; }
 
@@ -57,6 +68,7 @@ struct Call {
   uint64_t size = UINT64_MAX;
   ListRequest listing{};  // of kList
   std::string token{};    // of the page before
+  std::string version{};  // of kRemove; empty: the object
 };
 
 // Returns the part of a call's request that all stores share: method, content, range, and the largest answer.
@@ -108,6 +120,13 @@ class Api {
   // admit that by their status.
   virtual Status check(const Call& call, const http::Answer& answer) const;
   virtual Result<Page> parse_page(ByteView answer) const = 0;
+
+  // Returns whether the answer to a write or a deletion shows that the bucket keeps versions. Only then is
+  // the Api asked to list or delete any.
+  virtual bool shows_versioning(const http::Answer& /*answer*/) const { return false; }
+  virtual Result<Versions> parse_versions(ByteView /*answer*/, const std::string& /*key*/) const {
+    return {};
+  }
 };
 
 }  // namespace tributary::cloud

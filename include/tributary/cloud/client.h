@@ -43,6 +43,8 @@ class Client {
 
   // Stores an object. The store checks that it received the same bytes.
   Status put(const std::string& key, ByteView content);
+  // The same for a key that may have an object. A versioned bucket does not keep the old one, as in remove().
+  Status replace(const std::string& key, ByteView content);
   // Fails with kExists if there is an object with this key, unless an attempt of this call has stored it.
   Status put_new(const std::string& key, ByteView content);
   // Reads `size` bytes from `position` on, or up to the end of the object if it has fewer.
@@ -50,7 +52,8 @@ class Client {
   // Objects and prefixes are sorted. A listing that is not complete has at least 100 of them, or `max_keys`
   // if that is less, however short the store's pages are. Continue with `after` set to the last of them.
   Result<Listing> list(const ListRequest& request);
-  // Succeeds also if there is no such object.
+  // Succeeds also if there is no such object. In a versioned bucket, the object's versions are deleted too,
+  // if the store allows that.
   Status remove(const std::string& key);
 
   // For messages, such as "s3://backup/PREFIX at https://s3.example".

@@ -42,27 +42,32 @@ void delete_here(Shard& here, replica::Partition& partition, Offset before, int3
   wait_for_deletion(here, partition, timeout_ms, done);
 }
 
-// A backup keeps what DeleteRecords removes, so the records that wait for their upload go first.
-void delete_after_backup(Shard& here, replica::Partition& partition, Offset before, int32_t timeout_ms,
-                         const Deleted& done) {
+// A backup keeps what DeleteRecords removes, so the records that wait for their upload go first. If they
+// cannot, nothing is deleted.
+void after_backup(Shard& here, replica::Partition& partition, Offset before, int32_t timeout_ms,
+                  const std::shared_ptr<ArchiveNoteWriter>& notes, wire::UnknownTags& answer_tags,
+                  const Deleted& done, const std::function<void(replica::Partition&, Offset)>& then) {
+  constexpr int32_t kLeastWaitMs = 1'000;
   if (before == -1) before = partition.high_watermark();
   if (before < 0 || before > partition.high_watermark()) return done(ErrorCode::kOffsetOutOfRange, -1);
-  const auto resume = [&here, topic = partition.topic_id(), index = partition.name().partition,
-                       epoch = partition.leader_epoch(), before, timeout_ms, done] {
+  const auto resume = [=, &here, &answer_tags, topic = partition.topic_id(),
+                       index = partition.name().partition,
+                       epoch = partition.leader_epoch()](const Status& is_deletable) {
     replica::Partition* still_here = here.find_partition(topic, index);
     if (still_here == nullptr || !still_here->is_leader() || still_here->leader_epoch() != epoch)
       return done(ErrorCode::kNotLeaderOrFollower, -1);
-    delete_here(here, *still_here, before, timeout_ms, done);
+    if (is_deletable) return then(*still_here, before);
+    notes->add(answer_tags, is_deletable.error());
+    done(ErrorCode::kKafkaStorageError, -1);
   };
-  here.archive().when_uploaded(partition, before, resume);
+  here.archive().when_deletable(partition, before,
+                                std::chrono::milliseconds(std::max(timeout_ms / 2, kLeastWaitMs)), resume);
 }
 
 // Tells the archive first that consumers must not read the records: the next leader will ask the archive.
 void delete_everywhere(Shard& here, replica::Partition& partition, Offset before, int32_t timeout_ms,
                        const std::shared_ptr<ArchiveNoteWriter>& notes, wire::UnknownTags& answer_tags,
                        const Deleted& done) {
-  if (before == -1) before = partition.high_watermark();
-  if (before < 0 || before > partition.high_watermark()) return done(ErrorCode::kOffsetOutOfRange, -1);
   const auto find = [&here, topic = partition.topic_id(), index = partition.name().partition] {
     replica::Partition* found = here.find_partition(topic, index);
     return found != nullptr && found->is_leader() ? found : nullptr;
@@ -124,11 +129,13 @@ void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& messag
           answer.low_watermark = error == ErrorCode::kNone ? low_watermark : -1;
           done();
         };
-        if (const ErrorCode error = check(*here.image(), partition); error != ErrorCode::kNone)
-          return respond(error, -1);
-        const bool is_tiered = has_archive && partition.log().config().remote_storage;
-        if (!is_tiered) return delete_after_backup(here, partition, asked.offset, timeout_ms, respond);
-        delete_everywhere(here, partition, asked.offset, timeout_ms, notes, answer.unknown_tags, respond);
+        if (const ErrorCode error = check(*here.image(), partition); error != ErrorCode::kNone) return respond(error, -1);
+        const auto then = [=, &here, &answer](replica::Partition& led, Offset before) {
+          const bool is_tiered = has_archive && led.log().config().remote_storage;
+          if (!is_tiered) return delete_here(here, led, before, timeout_ms, respond);
+          delete_everywhere(here, led, before, timeout_ms, notes, answer.unknown_tags, respond);
+        };
+        after_backup(here, partition, asked.offset, timeout_ms, notes, answer.unknown_tags, respond, then);
       },
       [&](const auto& topic, const auto&) { return access.topic_error(AclOperation::kDelete, topic.name); });
 }

@@ -23,6 +23,7 @@ struct LedTopic {
   Uuid id;
   archive::TopicManifest manifest;
   std::vector<NodeId> replicas;  // of that partition
+  bool is_backed_up = false;
 };
 
 // How far the archive is behind a partition.

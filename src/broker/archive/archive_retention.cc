@@ -4,8 +4,10 @@
 
 #include "archive/hold_watch.h"
 #include "archive/shard_archive.h"
+#include "archive/store_watch.h"
 #include "shard/ask_shard.h"
 #include "tributary/archive/topic_manifest.h"
+#include "tributary/archive/write_once.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/link/plan.h"
 
@@ -31,6 +33,22 @@ ExpiryRule rule_of(Shard& shard, const std::string& topic, int64_t retention_ms)
   return {std::max<TimestampMs>(before, 0), shard.archive().is_hourly(topic), false};
 }
 
+// Returns null unless the topic is tiered and not backed up.
+std::optional<ExpiryRule> tiered_rule_of(Shard& shard, const control::TopicImage& topic) {
+  if (!shard.image()->find_topic(topic.id) || shard.archive().is_backed_up(topic.name)) return std::nullopt;
+  const auto config =
+      control::resolve_log_config(*shard.image(), shard.values(), shard.node().node_id, topic.name);
+  if (!config.remote_storage || config.compact_policy || !config.delete_policy) return std::nullopt;
+  const TimestampMs before =
+      config.total_retention_ms < 0 ? 0 : shard.node().clock.wall_ms() - config.total_retention_ms;
+  return ExpiryRule{std::max<TimestampMs>(before, 1), false, false, true, config.total_retention_bytes};
+}
+
+// An hour at the default interval.
+milliseconds tiered_pause(const ArchiveService& service) {
+  return 12 * std::min<milliseconds>(service.interval, std::chrono::minutes(5));
+}
+
 }  // namespace
 
 bool is_archive_keeper(const ArchiveService& service, const control::Image& image) {
@@ -43,11 +61,14 @@ ArchiveRetention::ArchiveRetention(ArchiveService& service, const config::Values
       retention_(values.get_long("tributary.archive.retention.ms")),
       shortest_pause_(values.get_long("tributary.archive.interval.ms")),
       problem_(service.problems, ArchiveTrouble::kExpiry),
-      job_(service.pool, [this] { run(); }) {}
+      tiered_problem_(service.problems, ArchiveTrouble::kExpiry),
+      job_(service.pool, [this] { run(); }),
+      tiered_job_(service.pool, [this] { run_for_tiered(); }) {}
 
 // The first pass waits, because this broker may not know all topics right after its start.
 void ArchiveRetention::start() {
   if (retention_.count() >= 0) schedule(kFirstPause);
+  tiered_job_.run_after(tiered_pause(service_));
 }
 
 void ArchiveRetention::schedule(milliseconds at_most) {
@@ -70,10 +91,46 @@ void ArchiveRetention::delete_old() {
         "deleted {} objects with {} bytes from the archive: they are older than "
         "tributary.archive.retention.ms",
         expired.objects, expired.bytes);
-  if (!expired.fault) return problem_.clear();
+  report(problem_, expired.fault);
+}
+
+// A write-once bucket lets the objects go when their protection has ended.
+void ArchiveRetention::report(ArchiveProblem& problem, const std::optional<Error>& fault) {
+  if (!fault) return problem.clear();
   failures_.add();
-  problem_.raise(fmt::format("cannot delete expired records in {}, trying again later: {}",
-                             service_.store->name(), expired.fault->message));
+  if (fault->code == Errc::kInvalidArgument && service_.store_watch->is_write_once()) return problem.clear();
+  problem.raise(fmt::format("cannot delete expired records in {}, trying again later: {}",
+                            service_.store->name(), fault->message));
+}
+
+void ArchiveRetention::run_for_tiered() {
+  const auto image = ask_shard(*node_.shards[0], [](Shard& shard) { return shard.image(); });
+  const bool is_keeper = is_archive_keeper(service_, *image);
+  report(tiered_problem_, is_keeper ? delete_old_tiered(*image) : std::nullopt);
+  if (is_keeper && service_.store_watch->is_write_once())
+    (void)archive::remove_old_versions(*service_.store, node_.cluster_id);
+  tiered_job_.run_after(
+      std::min(tiered_pause(service_), tiered_problem_.is_raised() ? kPauseAfterFault : kPause));
+}
+
+std::optional<Error> ArchiveRetention::delete_old_tiered(const control::Image& image) {
+  std::optional<Error> fault;
+  image.for_each_topic([&](const control::TopicPtr& topic) {
+    const control::ConfigMap* own = image.find_config(control::ResourceType::kTopic, topic->name);
+    const bool is_store_down = fault && fault->code != Errc::kInvalidArgument;
+    if (own == nullptr || !own->contains("remote.storage.enable") || is_store_down) return;
+    const auto rule =
+        ask_shard(*node_.shards[0], [&](Shard& shard) { return tiered_rule_of(shard, *topic); });
+    if (!rule) return;
+    const auto is_backup = archive::was_backed_up(*service_.store, node_.cluster_id, topic->name, topic->id);
+    if (!is_backup) fault = is_backup.error();
+    if (is_backup.value_or(true)) return;
+    const auto expired =
+        archive::expire_topic(*service_.store, node_.cluster_id, topic->name, topic->id, *rule);
+    deleted_.add(expired.objects);
+    if (expired.fault) fault = expired.fault;
+  });
+  return fault;
 }
 
 Result<ExpiryRule> ArchiveRetention::rule_for(const std::string& topic, const Uuid& id) const {

@@ -1,5 +1,5 @@
 // Deletes what the archive has kept for long enough (archive/expiry.h). One broker of the cluster does that
-// once a day, on the archive's pool.
+// on the archive's pool: once a day for backups, and more often for topics that are only tiered.
 #pragma once
 #include <string>
 
@@ -26,6 +26,9 @@ class ArchiveRetention {
   void run();
   void schedule(std::chrono::milliseconds at_most);
   void delete_old();
+  void run_for_tiered();
+  std::optional<Error> delete_old_tiered(const control::Image& image);
+  void report(ArchiveProblem& problem, const std::optional<Error>& fault);
   Result<archive::ExpiryRule> rule_for(const std::string& topic, const Uuid& id) const;
   Result<archive::ExpiryRule> rule_for_deleted(const std::string& topic, const Uuid& id) const;
 
@@ -33,8 +36,8 @@ class ArchiveRetention {
   Node& node_ = service_.node;
   const std::chrono::milliseconds retention_, shortest_pause_;
   Counter deleted_, failures_;
-  ArchiveProblem problem_;
-  JobPool::Job job_;
+  ArchiveProblem problem_, tiered_problem_;
+  JobPool::Job job_, tiered_job_;
 };
 
 }  // namespace tributary::broker

@@ -49,6 +49,8 @@ Status ArchiveService::open(const BrokerOptions& options) {
 void ArchiveService::start(const control::Image& image) {
   if (!archiver) return;
   hold_watch->follow(image);
+  verifier->lost_offsets().load();
+  last_uploads->start();
   hourly_writer->start();
   hour_marker->start();
   retention->start();
@@ -62,6 +64,8 @@ void ArchiveService::stop() {
   if (!archiver) return;
   hour_marker->stop();
   pool.stop();
+  last_uploads->stop();
+  verifier->lost_offsets().save();
   cache->stop();
 }
 

@@ -65,6 +65,10 @@ Status ArchiveState::keep_all() {
   }
   if (!topics.empty()) TRIBUTARY_TRY(keep_cluster(image));
   for (const LedTopic& topic : topics) {
+    if (topic.is_backed_up && topic.manifest.is_tiered() && !marked_backups_.contains(topic.id)) {
+      TRIBUTARY_TRY(archive::mark_backup(store_, node_.cluster_id, topic.name, topic.id));
+      marked_backups_.insert(topic.id);
+    }
     TRIBUTARY_TRY(learn_manifest(topic));
     TRIBUTARY_TRY(keep_topic(topic.name, topic.id, topic.manifest));
     progress.manifests[topic.id] = checksum_of(topic.manifest);
@@ -77,6 +81,7 @@ Status ArchiveState::keep_all() {
   }
   if (progress.has_transactions) note_change();
   written_ = std::move(progress);
+  std::erase_if(marked_backups_, [&](const Uuid& id) { return !image->find_topic(id); });
   const Lock reading(progress_mutex_), lock(mutex_);
   read_.clear();
   std::erase_if(manifests_, [&](const auto& known) { return !image->find_topic(known.first); });

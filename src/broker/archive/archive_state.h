@@ -4,6 +4,7 @@
 #pragma once
 #include <atomic>
 #include <map>
+#include <set>
 
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
@@ -70,7 +71,8 @@ class ArchiveState {
   Mutex progress_mutex_;                                                  // held while the store is asked
   std::map<NodeId, archive::Progress> read_ GUARDED_BY(progress_mutex_);  // kept for one interval
 
-  archive::Progress written_;  // only the job uses these two
+  archive::Progress written_;  // only the job uses these three
+  std::set<Uuid> marked_backups_;
   ArchiveProblem problem_;
   JobPool::Job keeping_;
 };

@@ -5,9 +5,12 @@
 
 #include "archive/archive_cache.h"
 #include "archive/archive_retention.h"
+#include "archive/archive_verifier.h"
 #include "archive/archiver.h"
 #include "archive/hourly_survey.h"
 #include "archive/hourly_writer.h"
+#include "archive/last_uploads.h"
+#include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "shard/ask_shard.h"
 
@@ -97,6 +100,9 @@ void collect_problems(MetricSink& sink, const ArchiveService& service, const std
   for (const auto& [kind, texts] : problems_of(service, lags))
     sink.gauge("tributary_archive_problems", "Current problems that stop or delay archiving.",
                {{"kind", std::string(kind)}}, static_cast<double>(texts.size()));
+  sink.gauge("tributary_archive_unaccepted_lost_offsets",
+             "Offsets that were deleted here before they were archived, until an operator accepts the gap.",
+             {}, static_cast<double>(service.verifier->lost_offsets().count()));
   sink.counter("tributary_archive_gap_offsets_total", "Offsets that readers did not find in the archive.", {},
                static_cast<double>(problems.gap_offsets()));
 }
@@ -164,8 +170,7 @@ void collect_archive(MetricSink& sink, const ArchiveService& service, const std:
   count("kafka_server_brokertopicmetrics_remotecopyerrors_total",
         "Attempts to write to the archive that failed.", archiver.failures());
   count("kafka_server_brokertopicmetrics_remotedeleterequests_total",
-        "Objects deleted in the archive because of tributary.archive.retention.ms.",
-        service.retention->deleted_objects());
+        "Objects deleted in the archive because they have expired.", service.retention->deleted_objects());
   count("kafka_server_brokertopicmetrics_remotedeleteerrors_total",
         "Attempts to delete old objects in the archive that failed.", service.retention->failures());
   const archive::Traffic traffic = service.store->traffic();

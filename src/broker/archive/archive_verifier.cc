@@ -83,13 +83,14 @@ void ArchiveVerifier::run() {
   Order order = std::exchange(order_, {});
   lock.unlock();
   order.partitions.merge(std::exchange(with_gaps_, {}));
+  const bool has_losses = lost_offsets_.compare_with_store();
   if (const Status compared = carry_out(order); !compared) {
     problem_.raise("cannot compare the archive with the logs, trying again later: " +
                    compared.error().message);
     return add_order(std::move(order), std::min(intervals(service_, 1), kFailedPassPause));
   }
   problem_.clear();
-  if (!with_gaps_.empty()) verifying_.run_after(intervals(service_, 1));
+  if (has_losses || !with_gaps_.empty()) verifying_.run_after(intervals(service_, 1));
   for (const Done& done : order.waiting) done();
 }
 

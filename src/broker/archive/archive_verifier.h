@@ -9,6 +9,7 @@
 
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
+#include "archive/lost_offsets.h"
 #include "tributary/base/mutex.h"
 
 namespace tributary::broker {
@@ -22,6 +23,7 @@ class ArchiveVerifier {
   void verify_all(Done done);
   // Compares these topics, and the partitions with known gaps. Also stores the settings of the topics again.
   void verify(const std::vector<Uuid>& topics, Done done);
+  LostOffsets& lost_offsets() { return lost_offsets_; }
 
  private:
   using Key = std::pair<Uuid, int32_t>;
@@ -44,6 +46,7 @@ class ArchiveVerifier {
 
   ArchiveService& service_;
   Node& node_ = service_.node;
+  LostOffsets lost_offsets_{service_};
   Mutex mutex_;
   Order order_ GUARDED_BY(mutex_);
   std::set<Key> with_gaps_;  // only the job uses these two

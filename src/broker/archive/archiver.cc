@@ -61,6 +61,21 @@ void Archiver::submit(const ArchivePlace& place) {
   serving_.run_now();
 }
 
+void Archiver::note_stall(const storage::TopicPartition& name, bool is_stalled) {
+  constexpr const char* kBacklog = "archive_backlog";
+  const Lock lock(mutex_);
+  is_stalled ? void(stalled_.insert(name)) : void(stalled_.extract(name));
+  if (stalled_.empty()) return node_.problems.clear(kBacklog);
+  node_.problems.raise(
+      {kBacklog, "",
+       fmt::format(
+           "the uploads of {}-{}{} have stalled. Retention keeps the records that wait for the archive, "
+           "so the disks fill; 'tributary archive status' shows the cause",
+           stalled_.begin()->topic, stalled_.begin()->partition,
+           stalled_.size() > 1 ? fmt::format(" and {} more partitions", stalled_.size() - 1) : ""),
+       HealthProblem::Severity::kWarning});
+}
+
 void Archiver::serve_next() {
   if (is_throttled()) return serving_.run_after(kThrottled);
   Lock lock(mutex_);

@@ -3,6 +3,7 @@
 // up.
 #pragma once
 #include <deque>
+#include <set>
 
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
@@ -20,6 +21,8 @@ class Archiver {
   // Any thread.
   void submit(const ArchivePlace& place);
   void note_recovery();  // partitions that have failed try again at once
+  // The uploads of a partition have stalled, or no longer do. Health names one such partition.
+  void note_stall(const storage::TopicPartition& name, bool is_stalled);
   void set_rate(int64_t bytes_per_second) { throttle_.set_rate(static_cast<double>(bytes_per_second)); }
   bool is_throttled() { return throttle_.is_busy(node_.clock.monotonic_ns()); }
 
@@ -53,6 +56,7 @@ class Archiver {
   Mutex mutex_;
   std::deque<Submitted> ready_ GUARDED_BY(mutex_);
   std::deque<ArchivePlace> failed_ GUARDED_BY(mutex_);
+  std::multiset<storage::TopicPartition> stalled_ GUARDED_BY(mutex_);
   int failed_rounds_ GUARDED_BY(mutex_) = 0;
   JobPool::Job serving_, retrying_;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "archive/archive_state.h"
+#include "archive/archive_verifier.h"
 #include "archive/archiver.h"
 #include "archive/shard_archive.h"
 #include "archive/store_watch.h"
@@ -38,13 +39,60 @@ LedPartition::LedPartition(Shard& shard, replica::Partition& partition, uint64_t
   upload_.begin();
 }
 
-void LedPartition::when_uploaded(Offset offset, std::function<void()> done) {
-  constexpr std::chrono::milliseconds kUploadWait{5'000};
+LedPartition::~LedPartition() { report_stall(false); }
+
+archive::OffsetRange LedPartition::unarchived_below(Offset offset) const {
+  return {std::max(upload_.deletable_end(true), log().start_offset()), offset};
+}
+
+void LedPartition::when_uploaded(Offset offset, std::chrono::milliseconds most_wait,
+                                 std::function<void()> done) {
   constexpr size_t kMostWaiting = 100;
-  const bool fails = upload_problem.is_raised() || !shard_.archive().service().store->delay().empty();
-  if (upload_.next() >= offset || fails || waiting_.size() == kMostWaiting) return done();
-  waiting_.emplace_back(offset, within(shard_, kUploadWait, std::move(done)));
+  if (unarchived_below(offset).from >= offset) return done();
   upload_.flush();
+  if (upload_problem.is_raised() || waiting_.size() == kMostWaiting) return done();
+  waiting_.emplace_back(offset, within(shard_, most_wait, std::move(done)));
+}
+
+// A part at a time, so that no more is lost than the disk needs. The unarchived records of a tiered topic
+// have not expired, so they stay.
+void LedPartition::give_way() {
+  constexpr int64_t kPatienceNs = 2'000'000'000;
+  upload_.flush();
+  const int64_t now = shard_.now_ns();
+  const Offset archived = upload_.deletable_end(true), from = std::max(archived, log().start_offset());
+  if (archived != pressed_.archived || now - pressed_.last_ns > 2 * kPatienceNs)
+    pressed_ = {archived, now, now};
+  pressed_.last_ns = now;
+  const uint64_t bytes = from < high_watermark() ? log().size_from(from) : 0;
+  if (upload_.options().is_tiered || bytes < kLeastRoomWorthALoss || now - pressed_.since_ns < kPatienceNs ||
+      upload_.waiting_ns() < kPatienceNs)
+    return;
+  const Offset kept = log().begin_of_newest(bytes / 4 * 3);
+  is_giving_way_ = true;
+  partition_.hold_retention_at(kept > from ? kept : high_watermark());
+  shard_.post([&shard = shard_, place = place()] {
+    LedPartition* led = shard.archive().find(place);
+    if (led == nullptr) return;
+    led->note_log_start();
+    led->is_giving_way_ = false;
+    led->allow_deletion();
+  });
+}
+
+void LedPartition::note_log_start() {
+  const Offset before = std::exchange(log_start_, log().start_offset());
+  if (before == log_start_) return;
+  ArchiveService& service = shard_.archive().service();
+  if (is_giving_way_ || is_over_limit_)
+    service.verifier->lost_offsets().add(address(),
+                                         {std::max(before, upload_.deletable_end(true)), log_start_});
+  if (!upload_.options().is_tiered) service.state->note_important_change();
+}
+
+void LedPartition::report_stall(bool is_stalled) {
+  if (std::exchange(is_stalled_, is_stalled) != is_stalled)
+    shard_.archive().service().archiver->note_stall(partition_.name(), is_stalled);
 }
 
 ArchivePlace LedPartition::place() const {
@@ -119,9 +167,11 @@ void LedPartition::on_archived() {
   allow_deletion();
   if (deletion_end_ > log().start_offset()) delete_what_waits_soon();
   std::erase_if(waiting_, [this](const auto& one) {
-    if (upload_.next() >= one.first) shard_.post(one.second);
-    return upload_.next() >= one.first;
+    const bool is_archived = unarchived_below(one.first).from >= one.first;
+    if (is_archived) shard_.post(one.second);
+    return is_archived;
   });
+  report_stall(upload_.is_stalled());
   shard_.archive().service().state->note_change();
 }
 
@@ -134,9 +184,8 @@ void LedPartition::on_lost(const archive::OffsetRange& offsets) {
 
 void LedPartition::on_progress(replica::Partition& partition, replica::ProgressHook& hook) {
   const uint64_t seen = partition.bytes_for(hook);
+  note_log_start();
   upload_.on_committed(seen - std::exchange(hook.seen_bytes, seen));
-  if (std::exchange(log_start_, log().start_offset()) != log().start_offset() && !upload_.options().is_tiered)
-    shard_.archive().service().state->note_important_change();
   // Records that need a new schema may be uploaded at any moment.
   if (shard_.node().schemas.known != nullptr && wire::holds_schemas(partition.name().topic)) upload_.flush();
   if (partition.urgent_deletion_end() > deletion_end_) {

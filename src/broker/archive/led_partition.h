@@ -17,6 +17,7 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   // The partition must be the leader and outlive this object.
   LedPartition(Shard& shard, replica::Partition& partition, uint64_t term,
                const archive::UploadOptions& options);
+  ~LedPartition() override;
 
   archive::PartitionUpload& upload() { return upload_; }
   const archive::PartitionUpload& upload() const { return upload_; }
@@ -27,8 +28,13 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   // Returns what the next leader may rely on, or null if there is nothing yet.
   std::optional<archive::Progress::Partition> progress() const;
 
-  // Uploads the records below `offset` now. Calls `done` when they are archived, or after a short time.
-  void when_uploaded(Offset offset, std::function<void()> done);
+  // Returns the offsets of the log below this one that the archive is not known to have. May be empty.
+  archive::OffsetRange unarchived_below(Offset offset) const;
+  // Uploads them now. Calls `done` when they are archived, if uploads are failing, or after `most_wait`.
+  void when_uploaded(Offset offset, std::chrono::milliseconds most_wait, std::function<void()> done);
+  // The disk is about to fill. If uploads do not move, the retention that follows may delete the oldest
+  // records.
+  void give_way();
   // Tells the partition how far retention may delete.
   void allow_deletion();
   // Only their timestamps tell how long records have waited for earlier leaders. This reads the first one.
@@ -47,6 +53,8 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   void on_lost(const archive::OffsetRange& offsets) override;
   void on_progress(replica::Partition& partition, replica::ProgressHook& hook) override;
   void give_up_oldest();
+  void note_log_start();
+  void report_stall(bool is_stalled);
   void delete_what_waits_soon();
 
   Shard& shard_;
@@ -58,6 +66,11 @@ class LedPartition final : private archive::UploadHost, private replica::Progres
   replica::ProgressHook hook_;
   std::vector<std::pair<Offset, std::function<void()>>> waiting_;  // see when_uploaded()
   bool is_over_limit_ = false;  // more than tributary.archive.max.waiting.bytes wait
+  bool is_giving_way_ = false, is_stalled_ = false;
+  struct {
+    Offset archived = -1;
+    int64_t since_ns = 0, last_ns = 0;
+  } pressed_;  // give_way() has found the uploads at this offset
 };
 
 }  // namespace tributary::broker

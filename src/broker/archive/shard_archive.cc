@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "archive/archive_state.h"
+#include "archive/archive_verifier.h"
 #include "archive/archiver.h"
 #include "archive/departed_topics.h"
 #include "archive/hold_watch.h"
@@ -10,6 +11,7 @@
 #include "archive/store_watch.h"
 #include "groups/group_service.h"
 #include "links/pattern_list.h"
+#include "partitions/full_disks.h"
 #include "tributary/archive/offsets_copy.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/control/topic_names.h"
@@ -42,11 +44,7 @@ bool TopicChoice::set(std::string_view setting, std::string patterns) {
 
 void ShardArchive::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (!service_.archiver) return;
-  image_before_ = before;
   reconfigure(*now);
-  for (LastUpload& last : std::exchange(removed_, {})) {
-    if (!now->find_topic(last.address.topic_id)) service_.last_uploads->add(std::move(last));
-  }
   if (shard_.index() == 0) {
     service_.hold_watch->follow(*now);
     service_.departed_topics->note_change();
@@ -105,21 +103,38 @@ void ShardArchive::on_config(replica::Partition& partition) {
     service.state->note_manifest(partition.topic_id(), manifest_of(partition));
 }
 
-void ShardArchive::keep_last_upload(LedPartition& led) {
-  const bool is_in_image = shard_.image()->find_topic(led.partition().topic_id()) != nullptr;
-  const control::Image& image = is_in_image || !image_before_ ? *shard_.image() : *image_before_;
-  LastUpload last{led.place(),
-                  led.address(),
-                  led.upload().options().is_hourly,
-                  led.upload().last_task(),
-                  manifest_of(led.partition(), image),
-                  service_.node.clock.wall_ms()};
-  if (is_in_image) return removed_.push_back(std::move(last));
-  service_.last_uploads->add(std::move(last));
+std::optional<archive::DeletedLog> ShardArchive::describe_deleted(const replica::Partition& partition) const {
+  const storage::Log& log = partition.log();
+  const auto& [name, index] = partition.name();
+  const bool is_tiered = log.config().remote_storage;
+  if ((!is_uploaded(name, log.config()) && !is_tiered) || service_.problems.has(ArchiveTrouble::kHold))
+    return std::nullopt;
+  archive::DeletedLog deleted{name,
+                              {std::max(log.latest_epoch(), LeaderEpoch{0}), log.start_offset(), 0,
+                               log.end_offset(), false, is_tiered},
+                              log.start_offset(),
+                              log.recovery_point(),
+                              kNoNode,
+                              is_backed_up(name),
+                              hourly_.has(name),
+                              service_.node.clock.wall_ms(),
+                              manifest_of(partition)};
+  const auto topic = shard_.image()->find_topic(partition.topic_id());
+  if (topic && std::cmp_less(index, topic->partitions.size())) {
+    const control::PartitionImage& state = topic->partitions[static_cast<size_t>(index)];
+    deleted.leader = state.leader;
+    deleted.term.is_complete =
+        std::ranges::count(state.isr, service_.node.node_id) > 0 || state.replicas.size() == 1;
+  }
+  if (const LedPartition* led = find(partition)) deleted.term = led->upload().last_term();
+  return deleted;
+}
+
+void ShardArchive::give_way(const replica::Partition& partition) {
+  if (LedPartition* led = find(partition)) led->give_way();
 }
 
 void ShardArchive::on_removing(replica::Partition& partition) {
-  if (LedPartition* led = find(partition)) keep_last_upload(*led);
   partitions_.erase(key_of(partition));
   tiered_.erase(key_of(partition));
   restores_.erase(key_of(partition));
@@ -127,7 +142,6 @@ void ShardArchive::on_removing(replica::Partition& partition) {
 
 void ShardArchive::stop() {
   partitions_.clear();
-  removed_.clear();
   restores_.clear();
   old_records_.stop();
 }
@@ -152,13 +166,12 @@ void ShardArchive::update_tiering(const replica::Partition& partition, bool is_c
   }
 }
 
-// Archived records cannot be decoded without their schemas. The offsets of share groups go with those of
-// others.
+// Archived records cannot be decoded without their schemas, and consumers cannot go on without their offsets.
 bool ShardArchive::is_backed_up(const std::string& topic) const {
-  if (topic == control::kShareStateTopic && is_backed_up(std::string(kOffsetsTopic))) return true;
+  if (stored_.has(topic) || hourly_.has(topic)) return true;
   const bool has_any = !stored_.is_empty() || !hourly_.is_empty();
-  return stored_.has(topic) || hourly_.has(topic) ||
-         (has_any && shard_.node().schemas.known != nullptr && wire::holds_schemas(topic));
+  return has_any &&
+         (topic == kOffsetsTopic || topic == control::kShareStateTopic || wire::holds_schemas(topic));
 }
 
 bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfig& config) const {
@@ -172,12 +185,6 @@ bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfi
 void ShardArchive::update_upload(replica::Partition& partition) {
   const std::string& topic = partition.name().topic;
   const bool is_archived = is_uploaded(topic, partition.log().config());
-  if (!is_archived && partition.log().config().compact_policy && find(partition) != nullptr)
-    spdlog::warn(
-        "{}-{} is compacted and no longer archived, so its archive will miss deletions. Before you archive "
-        "it "
-        "again, see \"A compacted topic that was left out\" in docs/guides/archive.md",
-        topic, partition.name().partition);
   // A pass that began before the topic was archived would remove tombstones behind the uploads.
   if (is_archived && partition.tombstones_kept_from() == INT64_MAX) partition.log().cancel_cleaning();
   if (!partition.is_leader() || !is_archived) {
@@ -262,11 +269,7 @@ LedPartition* ShardArchive::find(const replica::Partition& partition) const {
 }
 
 archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& partition) const {
-  return manifest_of(partition, *shard_.image());
-}
-
-archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& partition,
-                                                 const control::Image& image) const {
+  const control::Image& image = *shard_.image();
   archive::TopicManifest manifest;
   if (const auto topic = image.find_topic(partition.topic_id())) {
     const control::PartitionImage& first = topic->partitions.front();
@@ -299,21 +302,37 @@ std::optional<Offset> ShardArchive::next_of(const replica::Partition& partition)
   return led == nullptr ? std::nullopt : led->upload().next();
 }
 
-void ShardArchive::when_uploaded(const replica::Partition& partition, Offset offset,
-                                 std::function<void()> done) {
+// A held cluster uploads nothing, and a recovery must be able to set its records aside.
+void ShardArchive::when_deletable(const replica::Partition& partition, Offset offset,
+                                  std::chrono::milliseconds most_wait,
+                                  std::function<void(const Status&)> done) {
+  constexpr std::chrono::milliseconds kWaitOnFillingDisk{5'000};
   LedPartition* led = find(partition);
-  led != nullptr ? led->when_uploaded(offset, std::move(done)) : done();
+  if (led == nullptr || !is_backed_up(partition.name().topic) || service_.problems.has(ArchiveTrouble::kHold))
+    return done({});
+  const bool is_filling =
+      service_.links.groups.partitions.full_disks->is_filling(partition.log().directory());
+  const auto decide = [this, place = led->place(), offset, is_filling, done = std::move(done)] {
+    const LedPartition* still_led = find(place);
+    if (still_led == nullptr)
+      return done(fail(Errc::kBusy, "the partition's uploads have begun anew; try again"));
+    const archive::OffsetRange waiting = still_led->unarchived_below(offset);
+    if (is_filling) service_.verifier->lost_offsets().add(still_led->address(), waiting);
+    if (is_filling || waiting.from >= waiting.until) return done({});
+    const bool is_in_transaction = waiting.from >= still_led->partition().last_stable_offset();
+    done(fail(Errc::kBusy,
+              fmt::format("nothing was deleted, because the archive does not have {} yet. {}. To delete them "
+                          "without a backup, remove the topic from tributary.archive.topics",
+                          archive::to_string(waiting),
+                          is_in_transaction ? "They wait for an open transaction"
+                                            : "'tributary archive status' shows why")));
+  };
+  led->when_uploaded(offset, is_filling ? std::min(most_wait, kWaitOnFillingDisk) : most_wait, decide);
 }
 
 void ShardArchive::skip_until(replica::Partition& partition, Offset offset) {
   LedPartition* led = find(partition);
-  if (led == nullptr) return partition.set_archived_end(offset);
-  const Offset next = led->upload().next().value_or(offset);
-  if (next < offset && !led->upload().options().is_tiered && !restores_.contains(key_of(partition)))
-    spdlog::warn(
-        "{}-{}: DeleteRecords removes {} before they are uploaded, so the archive will not have them",
-        partition.name().topic, partition.name().partition, archive::to_string({next, offset}));
-  led->upload().skip_until(offset);
+  led == nullptr ? partition.set_archived_end(offset) : led->upload().skip_until(offset);
 }
 
 bool ShardArchive::is_far_behind(const replica::Partition& partition) const {
@@ -355,8 +374,8 @@ void ShardArchive::add_progress(archive::Progress& progress, std::vector<LedTopi
   for (const auto& [key, led] : partitions_) {
     const replica::Partition& partition = led->partition();
     if (key.second == 0)
-      topics.push_back(
-          {partition.name().topic, key.first, manifest_of(partition), partition.state().replicas});
+      topics.push_back({partition.name().topic, key.first, manifest_of(partition), partition.state().replicas,
+                        is_backed_up(partition.name().topic)});
     const archive::PartitionUpload& upload = led->upload();
     progress.logs[key] = {upload.options().is_tiered ? 0 : partition.log().start_offset(),
                           upload.is_idle() ? archive::Progress::kIdle : upload.complete()};

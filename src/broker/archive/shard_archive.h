@@ -8,7 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "archive/last_uploads.h"
+#include "archive/archive_service.h"
 #include "archive/led_partition.h"
 #include "archive/old_records.h"
 #include "archive/restore.h"
@@ -50,8 +50,10 @@ class ShardArchive final : public ShardPart {
   // The first offset that is not archived yet. Null: the partition is not archived, or that is not known yet.
   std::optional<Offset> next_of(const replica::Partition& partition) const;
   std::optional<ArchiveLag> lag_of(const replica::Partition& partition) const;  // null: it is not archived
-  // See LedPartition::when_uploaded(). Calls `done` at once if the partition is not archived.
-  void when_uploaded(const replica::Partition& partition, Offset offset, std::function<void()> done);
+  // A client wants to delete the records below `offset`. Calls `done` when the backup has them, or needs none
+  // of them, or the disk is filling. Otherwise it gets an error, after `most_wait` at the latest.
+  void when_deletable(const replica::Partition& partition, Offset offset, std::chrono::milliseconds most_wait,
+                      std::function<void(const Status&)> done);
   // The records below `offset` are deleted on purpose, and need no upload.
   void skip_until(replica::Partition& partition, Offset offset);
   // Returns whether tiering was just turned on, and the store does not know yet at which offset.
@@ -63,6 +65,12 @@ class ShardArchive final : public ShardPart {
   bool is_backed_up(const std::string& topic) const;
   // Returns whether leaders upload the records of a topic with these settings.
   bool is_uploaded(const std::string& topic, const storage::LogConfig& config) const;
+
+  // ---- for LastUploads
+
+  // Null: the archive does not need the log of this partition, whose topic is being deleted.
+  std::optional<archive::DeletedLog> describe_deleted(const replica::Partition& partition) const;
+  void give_way(const replica::Partition& partition);  // see LedPartition
 
   // ---- for the archive's pool
 
@@ -106,8 +114,6 @@ class ShardArchive final : public ShardPart {
   void end_upload(const replica::Partition& partition);
   void find_age_later(const ArchivePlace& place);
   void end_intervals();
-  archive::TopicManifest manifest_of(const replica::Partition& partition, const control::Image& image) const;
-  void keep_last_upload(LedPartition& led);
 
   Shard& shard_;
   ArchiveService& service_;
@@ -117,9 +123,6 @@ class ShardArchive final : public ShardPart {
   // The tiered partitions that are led here. True: tiering was turned on, and no term has marked that yet.
   std::unordered_map<Key, bool, KeyHash> tiered_;
   std::map<Key, Restore> restores_;
-  // Partitions that were led here and are removed. The next image shows whether their topics are deleted.
-  std::vector<LastUpload> removed_;
-  control::ImagePtr image_before_;  // still has the topics that the present image has deleted
   uint64_t terms_ = 0;
   uint64_t most_waiting_bytes_ = UINT64_MAX;  // of a partition
   Counter lost_offsets_;                      // deleted here before they were archived

@@ -39,8 +39,10 @@ void StoreWatch::run() {
   const std::vector<Done> waiting = std::exchange(waiting_, {});
   lock.unlock();
   const std::string key = fmt::format("{}/check-{}", node_.cluster_id, raw(node_.node_id));
-  const auto checked =
-      archive::check_store(*service_.store, key, Random::from_system().next(), {is_hourly_, deletes_});
+  const auto checked = archive::check_store(*service_.store, key, Random::from_system().next(),
+                                            {is_hourly_, deletes_, node_.clock.wall_ms()});
+  if (checked.front().is_write_once && !is_write_once_.exchange(true))
+    spdlog::info("{} refuses to replace objects; brokers add new versions instead", service_.store->name());
   std::vector<std::string> faults;
   for (const archive::CheckedAbility& one : checked) {
     if (!one.fault.empty()) faults.push_back(fmt::format("cannot {}: {}", name_of(one.ability), one.fault));

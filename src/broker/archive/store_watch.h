@@ -18,6 +18,8 @@ class StoreWatch {
   // Returns whether records that the store has accepted can be read again.
   bool is_trusted() const { return is_trusted_; }
   bool has_checked() const { return has_checked_; }
+  // The bucket protects its objects, so deletions are expected to fail for a while.
+  bool is_write_once() const { return is_write_once_; }
 
   // Hourly files need conditional writes.
   void set_hourly(bool is_hourly);
@@ -34,7 +36,7 @@ class StoreWatch {
   ArchiveService& service_;
   Node& node_ = service_.node;
   const bool deletes_;
-  std::atomic<bool> is_hourly_{false}, is_trusted_{false}, has_checked_{false};
+  std::atomic<bool> is_hourly_{false}, is_trusted_{false}, has_checked_{false}, is_write_once_{false};
   Mutex mutex_;
   std::vector<Done> waiting_ GUARDED_BY(mutex_);
   uint64_t failed_checks_ GUARDED_BY(mutex_) = 0;

@@ -13,6 +13,7 @@ constexpr uint64_t kPartsOfDisk = 16;
 constexpr uint64_t kPartsOfSlack = 8;
 constexpr uint64_t kReleaseStep = 32 << 10;    // beyond the bytes of a write, for its blocks and directory
 constexpr uint64_t kLeastNewRoom = 1 << 20;    // for a full disk to take records again
+constexpr uint64_t kLastRoom = 1 << 30;        // or a sixteenth of a small disk
 constexpr uint64_t kLargestDisk = 1ULL << 62;  // some file systems claim to have no end
 
 // For file systems without fallocate. The bytes are random, because some file systems compress.
@@ -71,6 +72,7 @@ std::optional<DiskReserve::Space> DiskReserve::measure() {
                     std::min(most_bytes_, disk->total_bytes / kPartsOfDisk),
                     file ? (*file)->size().value_or(0) : 0};
   budget_ = space.for_records();
+  is_nearly_full_ = std::cmp_less(space.for_records(), std::min(kLastRoom, disk->total_bytes / kPartsOfDisk));
   if (space.for_records() <= 0) full_ = true;
   return space;
 }

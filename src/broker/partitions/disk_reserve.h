@@ -34,6 +34,8 @@ class DiskReserve {
   bool contains(std::string_view path) const;
   // While this is true, records are refused. Only refill() ends it.
   bool is_full() const { return full_; }
+  // The disk is full, or so little is left for records that it may be full within seconds.
+  bool is_filling() const { return full_ || is_nearly_full_; }
 
   // Returns whether that many bytes may be written. Free space on a full disk counts as a part of the
   // reserve. It seldom has to ask the system while the disk is not full.
@@ -66,7 +68,7 @@ class DiskReserve {
   const std::string directory_;
   const std::string path_;
   const uint64_t most_bytes_;
-  std::atomic<bool> full_{false};
+  std::atomic<bool> full_{false}, is_nearly_full_{false};
   std::atomic<bool> stopping_{false};
   std::atomic<int64_t> budget_{0};  // of records, until the disk has to be measured again
   Mutex mutex_;

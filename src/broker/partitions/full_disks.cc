@@ -1,6 +1,7 @@
 #include "partitions/full_disks.h"
 
 #include "cluster/node_directories.h"
+#include "partitions/kept_logs.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
 #include "partitions/reserving_file_system.h"
@@ -43,13 +44,22 @@ bool FullDisks::has_room(const storage::Log& log) const {
   });
 }
 
-bool FullDisks::any_is_full() const {
-  return std::ranges::any_of(disks_, [](const Disk& disk) { return disk.id && disk.reserve->is_full(); });
+bool FullDisks::is_filling(std::string_view path) const {
+  return std::ranges::any_of(
+      disks_, [&](const Disk& disk) { return disk.reserve->is_filling() && disk.reserve->contains(path); });
+}
+
+// What is kept for the archive must give way before writes are rejected.
+bool FullDisks::is_short_of_space() const {
+  const bool has_archive = service_.manager->keeper() != nullptr;
+  return std::ranges::any_of(disks_, [&](const Disk& disk) {
+    return disk.id && (has_archive ? disk.reserve->is_filling() : disk.reserve->is_full());
+  });
 }
 
 void FullDisks::remove_after(int64_t delay_ms, std::function<void()> removal) {
   const auto timer = removals_.emplace(removals_.end(), node_.control);
-  const std::chrono::milliseconds delay(any_is_full() ? 0 : delay_ms);
+  const std::chrono::milliseconds delay(is_short_of_space() ? 0 : delay_ms);
   timer->after(delay, [this, timer, removal = std::move(removal)] {
     removals_.erase(timer);
     removal();
@@ -77,9 +87,10 @@ void FullDisks::look() {
     if (std::exchange(disk.was_full, is_full) != is_full) report(disk, is_full);
   }
   if (std::exchange(told_, full) != full) service_.cluster.member->set_full_directories(full);
-  if (any_is_full()) {
+  if (is_short_of_space()) {
     for (auto& timer : removals_) timer.hurry();
     service_.manager->apply_retention();
+    if (LogKeeper* keeper = service_.manager->keeper()) keeper->make_room();
   }
   timer_.after(kDiskLookEvery, [this] { refill(); });
 }

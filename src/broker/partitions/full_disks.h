@@ -28,6 +28,7 @@ class FullDisks {
   // Any thread. `directory` is an index into PartitionManager's directories.
   bool is_full(size_t directory) const;
   bool has_room(const storage::Log& log) const;
+  bool is_filling(std::string_view path) const;  // see DiskReserve
 
   // Runs `removal` after the delay, or sooner if a disk is full. If the process stops before that, the next
   // start removes the files.
@@ -40,7 +41,7 @@ class FullDisks {
     bool was_full = false;   // at the last look
   };
 
-  bool any_is_full() const;
+  bool is_short_of_space() const;
   void release_slack();
   void refill();
   void look();

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "partitions/kept_logs.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
 #include "shard/ask_shard.h"
@@ -92,6 +93,7 @@ void StrayLogs::measure(const std::vector<std::string>& log_dirs) {
     uint64_t folders = 0, bytes = 0;
     for (const auto& entry : entries_of(*fs, log_dir)) {
       if (!entry.name.ends_with("-stray") || storage::parse_truncated_folder(entry.name)) continue;
+      if (service_.manager->keeper() != nullptr && KeptLog::parse(entry.name)) continue;
       const std::string path = log_dir + "/" + entry.name;
       const auto size = known.find(path);
       const uint64_t taken = size == known.end() ? size_of_folder(*fs, path) : size->second;

@@ -5,6 +5,7 @@
 #include "cluster/directory_reports.h"
 #include "partitions/directory_cordons.h"
 #include "partitions/full_disks.h"
+#include "partitions/kept_logs.h"
 #include "partitions/log_cleaner.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/read_checkpoint.h"
@@ -298,13 +299,19 @@ void PartitionManager::set_aside_strays(const std::map<TopicPartition, size_t>& 
 }
 
 void PartitionManager::set_aside(const TopicPartition& name, size_t directory) const {
+  // The topic may have been deleted while this broker was down, with records that the archive lacks.
+  const std::string path = directories_[directory]->partition_path(name);
+  const auto id = storage::read_partition_metadata(fs_, path).value_or(std::nullopt);
+  if (keeper_ != nullptr && id && !image_->find_topic(*id) &&
+      fs_.rename(path, KeptLog{name, *id}.folder_beside(path)))
+    return;
   Random random = Random::from_system();
   const auto aside = directories_[directory]->set_aside(name, Uuid::generate(random));
   if (!aside) return spdlog::error("{}", aside.error().message);
   spdlog::warn(
       "renamed {} to {}: the metadata does not assign this replica to this directory; delete the directory "
       "if you do not need it",
-      directories_[directory]->partition_path(name), *aside);
+      path, *aside);
 }
 
 // Returns a cordoned directory only if all are cordoned: the replica may have been assigned before that.
@@ -604,25 +611,39 @@ void PartitionManager::remove(const Key& key, bool elsewhere) {
 void PartitionManager::take_from_shard(const Key& key, const TopicPartition& name, wire::ErrorCode why) {
   Shard& shard = *node_.shards[node_.shard_of(key.first, key.second)];
   shard.post([this, &shard, key, name, why] {
+    const replica::Partition* leaving = shard.find_partition(key.first, key.second);
+    const bool is_deleted = leaving != nullptr && why == wire::ErrorCode::kUnknownTopicOrPartition;
+    std::string description = is_deleted && keeper_ != nullptr ? keeper_->describe(shard, *leaving) : "";
     auto partition = shard.remove_partition(key.first, key.second);
     if (partition) partition->abandon(why);
-    net::post(node_.control, [this, name, log = partition ? partition->take_log() : nullptr]() mutable {
-      if (log) return finish_removal(std::move(log));
+    net::post(node_.control, [this, name, description = std::move(description),
+                              log = partition ? partition->take_log() : nullptr]() mutable {
+      if (log) return finish_removal(std::move(log), std::move(description));
       gone(name);
     });
   });
 }
 
-void PartitionManager::finish_removal(std::unique_ptr<Log> log) {
+bool PartitionManager::leave_to_keeper(Log& log, std::string description) {
+  if (description.empty() || !log.topic_id()) return false;
+  std::string folder = KeptLog{log.name(), *log.topic_id()}.folder_beside(log.directory());
+  log.cancel_cleaning();
+  if (!fs_.rename(log.directory(), folder)) return false;
+  keeper_->keep(std::move(folder), std::move(description));
+  return true;
+}
+
+void PartitionManager::finish_removal(std::unique_ptr<Log> log, std::string description) {
   TRIBUTARY_ASSERT(leaving_.contains(log->name()), "a new log could take the name of {} too early",
                    log->directory());
   Random random = Random::from_system();
   const int64_t delay = log->config().file_delete_delay_ms;
-  const auto aside = log->mark_deleted(Uuid::generate(random));
-  if (aside) {
-    service_.full_disks->remove_after(delay, [this, path = *aside] { delete_later(path); });
-  } else {
-    spdlog::error("cannot delete {}: {}", log->directory(), aside.error().message);
+  if (!leave_to_keeper(*log, std::move(description))) {
+    if (const auto aside = log->mark_deleted(Uuid::generate(random))) {
+      service_.full_disks->remove_after(delay, [this, path = *aside] { delete_later(path); });
+    } else {
+      spdlog::error("cannot delete {}: {}", log->directory(), aside.error().message);
+    }
   }
   // The cleaner's offset must not apply to a new topic with the same name.
   service_.cleaner->forget(log->name());

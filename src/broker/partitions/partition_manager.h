@@ -22,6 +22,7 @@
 
 namespace tributary::broker {
 
+class LogKeeper;
 struct ReplicaRole;
 struct TopicThrottles;
 
@@ -29,6 +30,10 @@ class PartitionManager {
  public:
   PartitionManager(PartitionService& service, storage::FileSystem& fs,
                    std::vector<std::unique_ptr<storage::LogDirectory>> directories);
+
+  // To be called before load(). Without a keeper, no log outlasts its topic.
+  void set_keeper(LogKeeper& keeper) { keeper_ = &keeper; }
+  LogKeeper* keeper() const { return keeper_; }
 
   // Opens all of this broker's partitions in the image, with recovery after an unclean shutdown, and returns
   // when all are on their shards. To be called before the shards accept connections. Blocks the calling
@@ -149,7 +154,8 @@ class PartitionManager {
   void pass_roles();
   void pass_role(const control::TopicPtr& topic, int32_t index);
   void gone(const storage::TopicPartition& name);
-  void finish_removal(std::unique_ptr<storage::Log> log);
+  void finish_removal(std::unique_ptr<storage::Log> log, std::string description = {});
+  bool leave_to_keeper(storage::Log& log, std::string description);
   void delete_later(std::string path);
   void pass_to_shards(const control::ImagePtr& image);
   void pass_changed_configs(const control::Image& before);
@@ -174,6 +180,7 @@ class PartitionManager {
   PartitionService& service_;
   Node& node_ = service_.node;
   storage::FileSystem& fs_;
+  LogKeeper* keeper_ = nullptr;
   std::vector<std::unique_ptr<storage::LogDirectory>> directories_;
   AbsentLogs absent_logs_;
   OffsetCheckpoints checkpoints_;

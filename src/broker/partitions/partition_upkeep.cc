@@ -2,6 +2,7 @@
 #include <future>
 
 #include "partitions/full_disks.h"
+#include "partitions/kept_logs.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
 #include "shard/shard.h"
@@ -30,6 +31,8 @@ void PartitionManager::apply_retention() {
   for (auto& shard : node_.shards) {
     shard->post([this, &shard = *shard] {
       shard.for_each_partition([&](replica::Partition& partition) {
+        if (keeper_ != nullptr && service_.full_disks->is_filling(partition.log().directory()))
+          keeper_->give_way(shard, partition);
         partition.delete_what_waits();
         auto removal = partition.log().apply_retention(node_.clock.wall_ms(), partition.high_watermark(),
                                                        partition.retention_end());

@@ -8,6 +8,7 @@
 
 #include "tributary/archive/hourly_group.h"
 #include "tributary/archive/segment_object.h"
+#include "tributary/archive/timeline.h"
 #include "tributary/archive/topic_manifest.h"
 #include "tributary/base/parse_number.h"
 
@@ -83,6 +84,7 @@ class Pass {
     rule_ = {};
     kept_from_.clear();
     hourly_end_.reset();
+    unwanted_ends_.clear();
     const auto id = Uuid::parse(place.id);
     if (!id) return {};
     address_ = {cluster_id_, std::string(place.topic), *id, 0};
@@ -93,7 +95,8 @@ class Pass {
   Status visit_segment(const Listing::Object& object, int32_t partition, std::string_view name) {
     const auto segment = SegmentObject::of(name);
     if (!segment || kept_from_.contains(partition)) return {};
-    if (segment->latest < rule_.before) {
+    TRIBUTARY_ASSIGN(const Offset unwanted_end, unwanted_end_of(partition));
+    if (segment->latest < rule_.before || segment->next <= unwanted_end) {
       TRIBUTARY_ASSIGN(const Offset hourly_end, hourly_end_of(partition));
       if (segment->next <= hourly_end) return add_due(object, *segment);
     }
@@ -119,6 +122,26 @@ class Pass {
     if (due.empty() || rule_.before == 0) return {};
     return unless_refused(
         remove_marks_below(store_, address_, {{0, ends.rbegin()->second}, ends.rbegin()->first}));
+  }
+
+  // Returns the offset below which no consumer of a tiered topic gets records, whatever their age.
+  Result<Offset> unwanted_end_of(int32_t partition) {
+    if (!rule_.is_only_tiered) return 0;
+    if (const auto known = unwanted_ends_.find(partition); known != unwanted_ends_.end())
+      return known->second;
+    const PartitionAddress address{cluster_id_, address_.topic, address_.topic_id, partition};
+    TRIBUTARY_ASSIGN(const SegmentListing stored,
+                     rule_.most_bytes < 0 ? list_marks(store_, address) : list_segments(store_, address, 0));
+    const Timeline timeline = Timeline::of(stored);
+    Offset end = timeline.deleted_until();
+    uint64_t newer = 0;
+    for (const Piece& piece : timeline.pieces() | std::views::reverse) {
+      newer += piece.object.size;
+      if (std::cmp_less(newer, rule_.most_bytes)) continue;
+      end = std::max(end, piece.from);
+      break;
+    }
+    return unwanted_ends_[partition] = end;
   }
 
   // Returns the offset below which hourly files have all records.
@@ -184,6 +207,7 @@ class Pass {
   ExpiryRule rule_;
   PartitionAddress address_;
   std::map<int32_t, Offset> kept_from_;      // by partition: all later objects stay
+  std::map<int32_t, Offset> unwanted_ends_;  // by partition
   std::optional<Offset> hourly_end_;         // of the partition in address_
   std::vector<Listing::Object> due_;         // expired objects of that partition that are not removed yet
   std::map<LeaderEpoch, Offset> due_until_;  // where the last of them ends, for each epoch
@@ -193,14 +217,22 @@ class Pass {
   Expired expired_;
 };
 
-Status run(Pass& pass, ObjectStore& store, const std::string& cluster_id) {
-  ListRequest request{cluster_id + "/", "", ""};
+Status visit_all(Pass& pass, ObjectStore& store, const std::string& prefix) {
+  ListRequest request{prefix, "", ""};
   do {
     TRIBUTARY_ASSIGN(Listing part, store.list(request));
     for (const Listing::Object& object : part.objects) TRIBUTARY_TRY(pass.visit(object));
     request.after = part.next.empty() ? "" : pass.next_key(std::move(part.next));
   } while (!request.after.empty());
   return pass.end_topic();
+}
+
+Expired expire_below(ObjectStore& store, const std::string& cluster_id, const std::string& prefix,
+                     const ExpiryRules& rule_for) {
+  Pass pass(store, cluster_id, rule_for);
+  const Status done = visit_all(pass, store, prefix);
+  if (!done && !pass.expired().fault) pass.expired().fault = done.error();
+  return pass.expired();
 }
 
 }  // namespace
@@ -224,10 +256,13 @@ Status remove_topic(ObjectStore& store, const std::string& topic_path,
 }
 
 Expired expire(ObjectStore& store, const std::string& cluster_id, const ExpiryRules& rule_for) {
-  Pass pass(store, cluster_id, rule_for);
-  const Status done = run(pass, store, cluster_id);
-  if (!done && !pass.expired().fault) pass.expired().fault = done.error();
-  return pass.expired();
+  return expire_below(store, cluster_id, cluster_id + "/", rule_for);
+}
+
+Expired expire_topic(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
+                     const Uuid& id, const ExpiryRule& rule) {
+  return expire_below(store, cluster_id, fmt::format("{}/{}/{}/", cluster_id, topic, id.to_string()),
+                      [&rule](const std::string&, const Uuid&) { return rule; });
 }
 
 }  // namespace tributary::archive

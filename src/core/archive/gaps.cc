@@ -6,6 +6,8 @@ namespace tributary::archive {
 
 std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline& timeline,
                                    OffsetRange expected) {
+  for (const OffsetRange& lost : stored.lost)
+    expected = {std::min(expected.from, lost.from), std::max(expected.until, lost.until)};
   Offset next = stored.has_marked_start()
                     ? 0
                     : std::min(expected.from, timeline.empty() ? INT64_MAX : timeline.start());
@@ -22,7 +24,8 @@ std::vector<OffsetRange> find_gaps(const SegmentListing& stored, const Timeline&
   std::set<OffsetRange> absent;
   for (const auto& [offsets, epoch] : stored.absent) {
     const Offset until = std::min(offsets.until, lineage.shared_with(epoch).until);
-    if (offsets.from < until) absent.insert({offsets.from, until});
+    if (offsets.from >= until) continue;
+    for (const OffsetRange& part : without({{offsets.from, until}}, stored.lost)) absent.insert(part);
   }
   return without(holes, absent);
 }

@@ -5,7 +5,6 @@
 #include "tributary/archive/gaps.h"
 #include "tributary/archive/succession.h"
 #include "tributary/base/assert.h"
-#include "tributary/storage/last_reads.h"
 
 namespace tributary::archive {
 
@@ -24,7 +23,7 @@ void PartitionUpload::begin() {
   waiting_bytes_ = log.size_bytes();
   is_submitted_ = true;
   host_.submit();
-  if (!options_.is_tiered) start_interval();
+  start_interval();
 }
 
 // ---- what happens to the partition
@@ -55,7 +54,6 @@ void PartitionUpload::on_interval() {
   is_in_interval_ = false;
   is_stalled_ = !std::exchange(has_progressed_, false) && (is_submitted_ || next_ < due_.offset);
   flush();
-  if (options_.is_tiered) return;
   if (is_stalled_) return host_.on_archived();
   if (is_submitted_ || has_waiting_records()) start_interval();  // the next one shows whether it has stalled
 }
@@ -120,26 +118,9 @@ Result<PartitionUpload::Task> PartitionUpload::next_task() {
   return Task{};
 }
 
-// No leader follows this one, so the log will not be truncated, and its open transactions will never end. The
-// high watermark does not count: that of a new leader can be below acknowledged records.
-LastTask PartitionUpload::last_task() {
-  const storage::Log& log = host_.log();
-  if (next_) note_deleted_by_retention();
-  const Offset archived = std::min(next_.value_or(first_expected_), log.end_offset());
-  LastTask last{archived, std::nullopt, task_for({std::max(archived, log.start_offset()), log.end_offset()})};
-  if (!next_) last.take_over = take_over_task();
-  UploadTask& task = last.upload;
-  if (task.offsets.from == task.offsets.until) return last;
-  task.joins_segments = true;
-  if (auto read = storage::plan_last_read(log, task.offsets.from, task.most_bytes)) {
-    task.offsets.from = read->from;
-    task.first_read = std::move(read->plan);
-  }
-  for (const storage::ActiveProducer& producer : open_transactions_of(log)) {
-    const Offset first = producer.current_transaction_start;
-    task.never_ended.push_back({producer.producer_id, first, kNeverEnded, first});
-  }
-  return last;
+LastTerm PartitionUpload::last_term() const {
+  return {host_.leader_epoch(), first_expected_, deletable_end(true), host_.log().end_offset(), true,
+          options_.is_tiered,   absent_};
 }
 
 TakeOverTask PartitionUpload::take_over_task() const {
@@ -296,12 +277,6 @@ void PartitionUpload::record_log_end() { log_end_ = {host_.log().end_offset(), h
 Offset PartitionUpload::deletable_end(bool is_trusted) const {
   const Offset archived = repairs_.empty() ? next_.value_or(0) : repairs_.front().from;
   return std::max(skipped_until_, is_trusted ? archived : 0);
-}
-
-Offset PartitionUpload::retention_hold() const {
-  constexpr uint64_t kMostHeldBytes = uint64_t{1} << 30;
-  const bool holds = !options_.is_tiered && !is_stalled_ && waiting_bytes() <= kMostHeldBytes;
-  return holds ? deletable_end(true) : INT64_MAX;
 }
 
 OffsetRange PartitionUpload::expected() const {

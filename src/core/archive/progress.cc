@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tributary/archive/write_once.h"
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 
@@ -55,14 +56,19 @@ Status write_progress(ObjectStore& store, const std::string& cluster_id, NodeId 
   for (const auto& [key, log] : progress.logs)
     object["logs"].push_back(json::array({key.first.to_string(), key.second, log.start, log.complete}));
   if (progress.has_transactions) object["transactions"] = true;
-  return store.replace(progress_key(cluster_id, broker), as_bytes(json_text(object)));
+  TRIBUTARY_TRY(replace_or_add_version(store, progress_key(cluster_id, broker), as_bytes(json_text(object)),
+                                       progress.written_ms));
+  return {};
 }
 
-Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker) {
+namespace {
+
+bool is_passing(const Error& error) { return error.code == Errc::kIo || error.code == Errc::kCancelled; }
+
+Result<Progress> read_progress_at(ObjectStore& store, const std::string& key) {
   Progress progress;
-  const auto content = store.get(progress_key(cluster_id, broker), 0, kLargestProgress);
-  if (!content && (content.error().code == Errc::kIo || content.error().code == Errc::kCancelled))
-    return tl::unexpected<Error>(content.error());
+  const auto content = store.get(key, 0, kLargestProgress);
+  if (!content && is_passing(content.error())) return tl::unexpected<Error>(content.error());
   if (!content) return progress;
   const json object = read_json(as_text(*content));
   for_each_row(object, "partitions", 5, [&](const Uuid& topic, const json& row) {
@@ -88,8 +94,6 @@ Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id
   return progress;
 }
 
-namespace {
-
 Status for_each_progress(ObjectStore& store, const std::string& cluster_id,
                          const std::function<void(const Progress&)>& visit) {
   const std::string prefix = cluster_id + "/progress-";
@@ -106,6 +110,17 @@ Status for_each_progress(ObjectStore& store, const std::string& cluster_id,
 }
 
 }  // namespace
+
+// A write-once bucket lets the first object be replaced again when its protection has ended.
+Result<Progress> read_progress(ObjectStore& store, const std::string& cluster_id, NodeId broker) {
+  const std::string key = progress_key(cluster_id, broker);
+  TRIBUTARY_ASSIGN(Progress first, read_progress_at(store, key));
+  const auto version = newest_version(store, key);
+  if (!version && is_passing(version.error())) return tl::unexpected<Error>(version.error());
+  if (!version || version->empty()) return first;
+  TRIBUTARY_ASSIGN(Progress later, read_progress_at(store, *version));
+  return later.written_ms >= first.written_ms ? later : first;
+}
 
 Result<RecordedEnds> read_recorded_ends(ObjectStore& store, const std::string& cluster_id) {
   RecordedEnds ends;

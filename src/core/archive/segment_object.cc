@@ -25,6 +25,8 @@ constexpr std::string_view kCompactedMark = "compacted-", kAcceptedSuffix = "-ac
 constexpr std::string_view kDivergedMark = "diverged-";
 constexpr std::string_view kEndMark = "end-";
 constexpr std::string_view kGapMark = "gap-";
+constexpr std::string_view kLostMark = "lost-";
+constexpr std::string_view kOutdatedMark = "outdated-";
 constexpr std::string_view kTieringMark = "tiering-";
 
 // Takes the number in front of the next hyphen, or the rest.
@@ -93,6 +95,14 @@ void take_tiering(std::string_view numbers, SegmentListing& listing) {
   listing.tiering = std::max(listing.tiering, mark);
 }
 
+void take_outdated(std::string_view stem, std::vector<SegmentObject>& objects) {
+  const auto named = SegmentObject::parse(std::string(stem).append(kSuffix));
+  if (!named) return;
+  const auto same_first = std::ranges::equal_range(objects, named->first, {}, &SegmentObject::first);
+  const auto found = std::ranges::find(same_first, named->unique, &SegmentObject::unique);
+  if (found != same_first.end()) objects.erase(found);
+}
+
 std::string range_key(const PartitionAddress& address, std::string_view kind, const OffsetRange& range) {
   return fmt::format("{}{}{:020}-{:020}", address.prefix(), kind, range.from, range.until);
 }
@@ -133,6 +143,11 @@ void SegmentListing::add(std::string_view name, uint64_t size) {
     take_end(name.substr(kEndMark.size()), *this);
   } else if (name.starts_with(kGapMark)) {
     had_gap = true;
+  } else if (name.starts_with(kLostMark)) {
+    take_range(name.substr(kLostMark.size()), lost);
+    had_gap = true;
+  } else if (name.starts_with(kOutdatedMark)) {
+    take_outdated(name.substr(kOutdatedMark.size()), objects);
   } else if (name.starts_with(kTieringMark)) {
     take_tiering(name.substr(kTieringMark.size()), *this);
   }
@@ -258,6 +273,15 @@ Status mark_gap(ObjectStore& store, const PartitionAddress& address, const Offse
   return put_range(store, address, kGapMark, gap);
 }
 
+Status mark_lost(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets) {
+  return put_range(store, address, kLostMark, offsets);
+}
+
+Status mark_outdated(ObjectStore& store, const PartitionAddress& address, const SegmentObject& object) {
+  return store.put(fmt::format("{}{}{}", address.prefix(), kOutdatedMark, with_suffix(object.name(), "")),
+                   {});
+}
+
 Status accept_gap(ObjectStore& store, const PartitionAddress& address, const OffsetRange& gap) {
   return put_range(store, address, kAcceptedMark, gap);
 }
@@ -271,6 +295,8 @@ Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, c
     if (is_of_same_log && absence.offsets.until <= start && absence != expired)
       TRIBUTARY_TRY(store.remove(absence_key(address, absence)));
   }
+  for (const OffsetRange& range : marks.lost)
+    if (range.until <= start) TRIBUTARY_TRY(store.remove(range_key(address, kLostMark, range)));
   for (const OffsetRange& range : marks.accepted)
     if (range.until <= start) TRIBUTARY_TRY(store.remove(range_key(address, kAcceptedMark, range)));
   return {};

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "tributary/archive/write_once.h"
+
 namespace tributary::archive {
 namespace {
 
@@ -64,11 +66,19 @@ std::vector<CheckedAbility> check_store(ObjectStore& store, const std::string& k
     return status.has_value();
   };
   const std::string content = fmt::format("A broker checks the store with this object: {:016x}.", unique);
-  if (!note(Ability::kWrite, store.replace(key, as_bytes(content)))) return checked;
-  note(Ability::kList, check_listing(store, key, content.size()));
-  note(Ability::kReadRange, check_range(store, key, content));
-  if (options.conditional_write) note(Ability::kConditionalWrite, check_conditional_write(store, key));
-  if (options.remove) note(Ability::kDelete, check_removal(store, key));
+  const auto written = replace_or_add_version(store, key, as_bytes(content), options.now_ms);
+  if (!note(Ability::kWrite, written.map([](const std::string&) {}))) return checked;
+  const bool is_write_once = checked.back().is_write_once = *written != key;
+  note(Ability::kList, check_listing(store, *written, content.size()));
+  note(Ability::kReadRange, check_range(store, *written, content));
+  if (options.conditional_write) note(Ability::kConditionalWrite, check_conditional_write(store, *written));
+  if (!options.remove || is_write_once) return checked;
+  const Status removed = check_removal(store, key);
+  // The object may have been new, so that its write has not shown the kind of the bucket.
+  const auto again =
+      removed ? key : replace_or_add_version(store, key, as_bytes(content + ' '), options.now_ms);
+  checked.front().is_write_once = again && *again != key;
+  if (!checked.front().is_write_once) note(Ability::kDelete, removed);
   return checked;
 }
 

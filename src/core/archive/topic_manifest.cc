@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "tributary/archive/write_once.h"
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 
@@ -13,30 +14,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::string_view kManifest = "topic-", kDeletionMark = "gone-";
+constexpr std::string_view kManifest = "topic-", kDeletionMark = "gone-", kBackupMark = "backup";
 constexpr uint64_t kLargestManifest = 1 << 20;
-
-Result<TopicManifest> parse_manifest(std::string_view text) {
-  const json object = read_json(text);
-  if (!object.is_object()) return fail(Errc::kCorruption, "expected a JSON object");
-  TopicManifest manifest;
-  const json partitions = object.value("partitions", json());
-  if (!partitions.is_number_integer())
-    return fail(Errc::kCorruption, "it does not contain the number of partitions");
-  manifest.partitions = partitions;
-  const json configs = object.value("configs", json::object());
-  for (const auto& [name, value] : configs.items())
-    if (value.is_string()) manifest.configs.emplace(name, value.get<std::string>());
-  if (const json origin = object.value("restored_from", json()); origin.is_string())
-    manifest.restored_from = origin;
-  manifest.is_restoring = object.value("restoring", json()) == true;
-  if (const json replicas = object.value("replicas", json());
-      replicas.is_number_unsigned() && replicas <= INT16_MAX)
-    manifest.replicas = replicas;
-  if (object.contains("record")) manifest.record = json_text(object["record"]);
-  if (object.contains("layout")) manifest.layout = json_text(object["layout"]);
-  return manifest;
-}
 
 // Takes the newest manifest that can be read. `keys` has the oldest first.
 Status take_manifest(ObjectStore& store, const std::vector<std::string>& keys, ArchivedTopic& topic) {
@@ -61,6 +40,28 @@ std::string last_part(std::string_view path) {
 }
 
 }  // namespace
+
+Result<TopicManifest> parse_manifest(std::string_view text) {
+  const json object = read_json(text);
+  if (!object.is_object()) return fail(Errc::kCorruption, "expected a JSON object");
+  TopicManifest manifest;
+  const json partitions = object.value("partitions", json());
+  if (!partitions.is_number_integer())
+    return fail(Errc::kCorruption, "it does not contain the number of partitions");
+  manifest.partitions = partitions;
+  const json configs = object.value("configs", json::object());
+  for (const auto& [name, value] : configs.items())
+    if (value.is_string()) manifest.configs.emplace(name, value.get<std::string>());
+  if (const json origin = object.value("restored_from", json()); origin.is_string())
+    manifest.restored_from = origin;
+  manifest.is_restoring = object.value("restoring", json()) == true;
+  if (const json replicas = object.value("replicas", json());
+      replicas.is_number_unsigned() && replicas <= INT16_MAX)
+    manifest.replicas = replicas;
+  if (object.contains("record")) manifest.record = json_text(object["record"]);
+  if (object.contains("layout")) manifest.layout = json_text(object["layout"]);
+  return manifest;
+}
 
 Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_id,
                                  const std::string& topic_name, const Uuid& id) {
@@ -89,9 +90,9 @@ Result<ArchivedTopic> read_topic(ObjectStore& store, const std::string& cluster_
   return topic;
 }
 
-bool TopicManifest::is_tiered_restore() const {
+bool TopicManifest::is_tiered() const {
   const auto tiered = configs.find("remote.storage.enable");
-  return !restored_from.empty() && tiered != configs.end() && tiered->second == "true";
+  return tiered != configs.end() && tiered->second == "true";
 }
 
 // A mirror has the same records as its predecessor.
@@ -143,10 +144,36 @@ Status mark_deleted(ObjectStore& store, const std::string& cluster_id, const std
 
 bool is_deletion_mark(std::string_view name) { return name.starts_with(kDeletionMark); }
 
+Status mark_backup(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
+                   const Uuid& id) {
+  return store.put(fmt::format("{}/{}/{}/{}", cluster_id, topic, id.to_string(), kBackupMark), {});
+}
+
+// A topic without tiering has a manifest only if it is backed up.
+Result<bool> was_backed_up(ObjectStore& store, const std::string& cluster_id, const std::string& topic,
+                           const Uuid& id) {
+  const std::string prefix = fmt::format("{}/{}/{}/", cluster_id, topic, id.to_string());
+  std::vector<std::string> names;
+  TRIBUTARY_TRY(list_all(store, {prefix, "", "/"}, [&](const Listing& part) {
+    for (const auto& object : part.objects) names.push_back(object.key.substr(prefix.size()));
+  }));
+  for (const std::string& name : names) {
+    if (name == kBackupMark) return true;
+    if (!name.starts_with(kManifest)) continue;
+    const auto content = store.get(prefix + name, 0, kLargestManifest);
+    if (!content && content.error().code == Errc::kNotFound) continue;
+    if (!content) return tl::unexpected<Error>(content.error());
+    if (const auto manifest = parse_manifest(as_text(*content)); !manifest || !manifest->is_tiered())
+      return true;
+  }
+  return false;
+}
+
 Result<std::vector<std::string>> list_names(ObjectStore& store, const std::string& path) {
   std::vector<std::string> names;
   TRIBUTARY_TRY(list_all(store, {path, "", "/"}, [&](const Listing& part) {
-    for (const std::string& prefix : part.prefixes) names.push_back(last_part(prefix));
+    for (const std::string& prefix : part.prefixes)
+      if (prefix != kVersionsFolder) names.push_back(last_part(prefix));
   }));
   return names;
 }

@@ -93,14 +93,21 @@ Status refuse_diverged(ObjectStore& store, const PartitionAddress& address, cons
                   address.prefix(), store.name(), stored.diverged ? *stored.diverged : foreign->first));
 }
 
-// The cleaner waits for the uploads only while the topic is archived.
-Status mark_if_compacted(ObjectStore& store, const PartitionAddress& address, const TakeOverTask& task,
-                         const SegmentListing& stored) {
+// The cleaner waits for the uploads only while the topic is archived. If it has removed tombstones that the
+// archive lacks, the objects have keys that were deleted, so the log is uploaded afresh. The newest object is
+// marked last, so that the next leader goes on after a failure. A log that has lost its beginning cannot
+// replace the objects.
+Status renew_if_compacted(ObjectStore& store, const PartitionAddress& address, const TakeOverTask& task,
+                          SegmentListing& stored) {
   if (task.cleaned_below == 0) return {};
   const Timeline timeline = Timeline::of_log(stored, task.marks.epochs);
-  if (timeline.empty() || timeline.end() >= task.cleaned_below || stored.compacted.contains(timeline.end()))
-    return {};
-  return mark_compacted(store, address, timeline.end(), false);
+  if (timeline.empty() || timeline.end() >= task.cleaned_below) return {};
+  if (task.marks.log_start > 0 || task.marks.first_expected > 0)
+    return stored.compacted.contains(timeline.end()) ? Status{}
+                                                     : mark_compacted(store, address, timeline.end(), false);
+  for (const SegmentObject& object : std::exchange(stored.objects, {}))
+    TRIBUTARY_TRY(mark_outdated(store, address, object));
+  return {};
 }
 
 // The other marks name the leader's epoch, so the epochs come first.
@@ -187,7 +194,7 @@ Result<SegmentListing> take_over(ObjectStore& store, const PartitionAddress& add
   TRIBUTARY_ASSIGN(SegmentListing stored,
                    list_for_successor(store, address, marks.first_expected, marks.epochs));
   TRIBUTARY_TRY(refuse_diverged(store, address, task, stored, find_log_end));
-  TRIBUTARY_TRY(mark_if_compacted(store, address, task, stored));
+  TRIBUTARY_TRY(renew_if_compacted(store, address, task, stored));
   if (!marks.is_tiered) return stored;
   TRIBUTARY_TRY(mark_if_unknown(store, address, marks, stored));
   TRIBUTARY_TRY(keep_tiering_mark(store, address, stored.tiering, marks));

@@ -276,8 +276,9 @@ std::optional<FetchAction> MirrorPartition::lose(const OffsetSpan& gap, const st
 FetchAction MirrorPartition::skip_deleted(const OffsetSpan& gap) {
   const std::string deleted = fmt::format("the source deleted offsets {} to {}", gap.from, gap.until - 1);
   if (auto halt = lose(gap, deleted + " before they were copied")) return *halt;
-  // A mirror with records of its own keeps them, with a hole behind.
-  const bool keeps = has_last_copies(gap.until);
+  // A mirror with records of its own, or with records that wait for the archive, keeps them, with a hole
+  // behind.
+  const bool keeps = has_last_copies(gap.until) || partition_.retention_end() < partition_.high_watermark();
   const auto ended = keeps ? end_transactions_before(shifts().here(gap.until)) : true;
   if (!ended) return {Kind::kBackOff, -1, ended.error().message};
   if (!*ended) return keep_last_copies(kCannotEndTransactions);

@@ -288,7 +288,16 @@ Status FilesOfPartition::count_removed_files(size_t first_finding) {
   reported.push_back({filed_.until, log_.stable});  // as not exported yet
   for (const archive::FilesNote& note : notes) {
     const int64_t missing = count_missing_files(note);
-    if (missing > 0 && !overlaps_any(note, reported)) place_.audit.removed_files[subject_.topic] += missing;
+    if (missing == 0 || overlaps_any(note, reported)) continue;
+    if (place_.scope.counts_removed_files) {
+      place_.audit.removed_files[subject_.topic] += missing;
+    } else if (note.from < log_.start) {
+      place_.report(
+          Kind::kUnchecked, subject_, {note.from, std::min(note.until, log_.start)},
+          fmt::format("{} hourly file{} with rows for these offsets no longer exist{}, and the topic "
+                      "no longer has the records; restore them from the archive to export them again",
+                      missing, missing == 1 ? "" : "s", missing == 1 ? "s" : ""));
+    }
   }
   return {};
 }
@@ -327,9 +336,9 @@ void FilesOfPartition::check() {
   if (!checked) place_.report(Kind::kUnchecked, subject_, rest, checked.error().message);
   if (const Status late = check_late_groups(); !late)
     place_.report(Kind::kUnchecked, subject_, {log_.span.until, log_.stable}, late.error().message);
-  if (const Status counted =
-          place_.scope.counts_removed_files ? count_removed_files(first_finding) : Status{};
-      !counted)
+  // Without --from, nobody has asked about old files, which may have been deleted on purpose.
+  const bool looks_back = place_.scope.counts_removed_files || (place_.scope.from && log_.start > 0);
+  if (const Status counted = looks_back ? count_removed_files(first_finding) : Status{}; !counted)
     place_.report(Kind::kUnchecked, subject_, {}, counted.error().message);
   check_rest();
   std::ranges::move(tallies_, std::back_inserter(place_.audit.files));

@@ -167,12 +167,11 @@ Result<RewrittenFiles> rewrite_hourly_files(ops::Session& session, const Rewrite
   }
   if (hourly.items.empty()) return fail(Errc::kNotFound, "no topic of this cluster has hourly files");
   const Place place{"this cluster", metadata.cluster_id, session.cluster().options(), {}};
-  const Scope scope{span.from, span.until, options.deep, {options.topics.begin(), options.topics.end()}};
+  const Scope scope{
+      span.from, span.until, options.deep, {options.topics.begin(), options.topics.end()}, true};
   Rewriter rewriter(place, options.dry_run);
   std::vector<Finding> left;
-  Scope first_scope = scope;
-  first_scope.counts_removed_files = true;
-  Audit first = audit_hourly_files(place, first_scope);
+  Audit first = audit_hourly_files(place, scope);
   note_removed_files(session.report, first.removed_files);
   note_waiting_records(session.report, first.files);
   for (Finding& finding : first.findings) {

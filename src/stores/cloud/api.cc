@@ -37,7 +37,8 @@ std::string start_from(const ListRequest& request) {
 http::Request plain_request(const Call& call) {
   if (is_put(call.verb)) return {.method = "PUT", .content = call.content};
   if (call.verb == Verb::kRemove) return {.method = "DELETE"};
-  if (call.verb == Verb::kList) return {.largest_answer = kLargestListing};
+  if (call.verb == Verb::kList || call.verb == Verb::kListVersions)
+    return {.largest_answer = kLargestListing};
   http::Request request{.largest_answer = call.size};
   if (call.position > 0 || call.size < UINT64_MAX)
     request.headers["range"] = range_of(call.position, call.size);

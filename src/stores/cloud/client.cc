@@ -1,6 +1,9 @@
 #include "tributary/cloud/client.h"
 
 #include <fmt/format.h>
+#include <spdlog/spdlog.h>
+
+#include <ranges>
 
 #include "pager.h"
 #include "sender.h"
@@ -14,7 +17,37 @@ struct Client::Impl {
 
   Impl(std::unique_ptr<Api> own_api, const TransportOptions& options)
       : api(std::move(own_api)), sender(*api, options) {}
+
+  Status remove_old_versions(const std::string& key);
+  void free_space(const std::string& key, const http::Answer& answer);
+
+  std::atomic<bool> has_warned{false};
 };
+
+// The oldest goes first, and a deletion last, so that no failure makes an old version the current one.
+Status Client::Impl::remove_old_versions(const std::string& key) {
+  TRIBUTARY_ASSIGN(const http::Answer answer, sender.send({Verb::kListVersions, key}).answer);
+  TRIBUTARY_ASSIGN(const Versions versions, api->parse_versions(answer.body, key));
+  for (const Version& version : versions.newest_first | std::views::reverse) {
+    if (version.is_current && !(version.is_deletion && versions.is_complete)) continue;
+    const auto removed = sender.send({.verb = Verb::kRemove, .key = key, .version = version.id}).answer;
+    if (!removed && removed.error().code != Errc::kNotFound) return tl::unexpected(removed.error());
+  }
+  return {};
+}
+
+// Object Lock or the owner's policy may protect the versions on purpose, so a refusal is no failure.
+void Client::Impl::free_space(const std::string& key, const http::Answer& answer) {
+  if (!api->shows_versioning(answer)) return;
+  const Status removed = remove_old_versions(key);
+  if (removed || removed.error().code != Errc::kInvalidArgument) return;
+  if (!has_warned.exchange(true))
+    spdlog::warn(
+        "{} is versioned, and keeps the objects that brokers delete or replace. Let brokers delete versions, "
+        "or "
+        "add a lifecycle rule that expires noncurrent versions: {}",
+        api->bucket_url(), removed.error().message);
+}
 
 Client::Client(std::unique_ptr<Api> api, const TransportOptions& options)
     : impl_(std::make_unique<Impl>(std::move(api), options)) {}
@@ -23,6 +56,12 @@ Client::~Client() = default;
 
 Status Client::put(const std::string& key, ByteView content) {
   TRIBUTARY_TRY(impl_->sender.send({Verb::kPut, key, content}).answer);
+  return {};
+}
+
+Status Client::replace(const std::string& key, ByteView content) {
+  TRIBUTARY_ASSIGN(const http::Answer answer, impl_->sender.send({Verb::kPut, key, content}).answer);
+  impl_->free_space(key, answer);
   return {};
 }
 
@@ -55,6 +94,7 @@ Result<Listing> Client::list(const ListRequest& request) {
 
 Status Client::remove(const std::string& key) {
   const auto answer = impl_->sender.send({Verb::kRemove, key}).answer;
+  if (answer) impl_->free_space(key, *answer);
   if (answer || answer.error().code == Errc::kNotFound) return {};
   return tl::unexpected(answer.error());
 }

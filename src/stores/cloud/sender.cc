@@ -23,6 +23,7 @@ bool is_regular_answer(const Error& error) {
 std::string_view name_of(Verb verb) {
   if (is_put(verb)) return "store";
   if (verb == Verb::kGet) return "read";
+  if (verb == Verb::kListVersions) return "list the versions of";
   return verb == Verb::kList ? "list" : "delete";
 }
 

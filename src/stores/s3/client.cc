@@ -32,6 +32,13 @@ class S3Api final : public cloud::Api {
   cloud::Failure explain(const cloud::Call& call, const http::Request& request, const http::Answer& answer,
                          cloud::Time now) override;
   Result<cloud::Page> parse_page(ByteView answer) const override { return parse_listing(answer); }
+  bool shows_versioning(const http::Answer& answer) const override {
+    return !is_google_ &&
+           !(answer.header("x-amz-version-id").empty() && answer.header("x-amz-delete-marker") != "true");
+  }
+  Result<cloud::Versions> parse_versions(ByteView answer, const std::string& key) const override {
+    return parse_version_listing(answer, key);
+  }
 
  private:
   std::string region() const {
@@ -55,7 +62,10 @@ Result<cloud::SignedRequest> S3Api::request_for(const cloud::Call& call, cloud::
   TRIBUTARY_ASSIGN(const Credentials keys, keys_.get(now));
   http::Request request = cloud::plain_request(call);
   request.origin = address.scheme + "://" + address.host;
-  request.path = address.path + http::encode_path(call.key);
+  const bool lists_versions = call.verb == cloud::Verb::kListVersions;
+  request.path = address.path + http::encode_path(lists_versions ? "" : call.key);
+  if (lists_versions) request.query = http::encode_query(versions_query(call.key));
+  if (!call.version.empty()) request.query = http::encode_query({{"versionId", call.version}});
   if (call.verb == cloud::Verb::kList)
     request.query = http::encode_query(listing_query(call.listing, call.token));
   request.headers["host"] = address.host;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <pugixml.hpp>
 
 #include "tributary/base/parse_number.h"
@@ -33,6 +34,27 @@ class ListingReader {
     listing.is_complete = std::string_view(root_.child_value("IsTruncated")) != "true";
     listing.token = root_.child_value("NextContinuationToken");
     return listing;
+  }
+
+  // The key itself sorts before all others that begin with it.
+  Result<cloud::Versions> read_versions(const std::string& key) const {
+    cloud::Versions versions{{}, std::string_view(root_.child_value("IsTruncated")) != "true"};
+    for (const pugi::xml_node node : root_.children()) {
+      const std::string_view kind = node.name();
+      if (kind != "Version" && kind != "DeleteMarker") continue;
+      TRIBUTARY_ASSIGN(const std::string found, text(node, "Key"));
+      versions.is_complete |= found > key;
+      if (found != key) continue;
+      const std::string id = node.child_value("VersionId");
+      if (id.empty()) return no_listing(fmt::format("a version of '{}' has no ID", key));
+      versions.newest_first.push_back(
+          {id, std::string_view(node.child_value("IsLatest")) != "false", kind == "DeleteMarker"});
+    }
+    // Some stores list the deletions after the other versions.
+    auto& all = versions.newest_first;
+    if (const auto current = std::ranges::find_if(all, &cloud::Version::is_current); current != all.end())
+      std::rotate(all.begin(), current, current + 1);
+    return versions;
   }
 
  private:
@@ -69,6 +91,18 @@ Result<cloud::Page> parse_listing(ByteView xml) {
   const pugi::xml_node root = document.child("ListBucketResult");
   if (!root) return no_listing(fmt::format("it begins with <{}>", document.first_child().name()));
   return ListingReader(root).read();
+}
+
+http::Parameters versions_query(const std::string& key) {
+  return {{"encoding-type", "url"}, {"max-keys", "100"}, {"prefix", key}, {"versions", ""}};
+}
+
+Result<cloud::Versions> parse_version_listing(ByteView xml, const std::string& key) {
+  pugi::xml_document document;
+  document.load_buffer(xml.data(), xml.size(), pugi::parse_default | pugi::parse_ws_pcdata_single);
+  const pugi::xml_node root = document.child("ListVersionsResult");
+  if (!root) return fail(Errc::kInvalidArgument, "the store does not list versions");
+  return ListingReader(root).read_versions(key);
 }
 
 }  // namespace tributary::s3

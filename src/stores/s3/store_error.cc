@@ -61,6 +61,7 @@ std::string_view permission_for(const RefusedRequest& request) {
     return request.is_google ? "storage.objects.create and storage.objects.delete" : "s3:PutObject";
   if (request.verb == Verb::kGet) return request.is_google ? "storage.objects.get" : "s3:GetObject";
   if (request.verb == Verb::kList) return request.is_google ? "storage.objects.list" : "s3:ListBucket";
+  if (request.verb == Verb::kListVersions) return "s3:ListBucketVersions and s3:DeleteObjectVersion";
   return request.is_google ? "storage.objects.delete" : "s3:DeleteObject";
 }
 

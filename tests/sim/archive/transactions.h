@@ -103,11 +103,9 @@ class SimulatedTransactions {
   }
 
   Status delete_topic(SimulatedLeader& leader) {
-    LastTask task = leader.upload().last_task();
-    TRIBUTARY_TRY(log().mark_deleted(Uuid::generate(random_)));
-    TRIBUTARY_ASSIGN(const auto lost,
-                     finish_partition(store_, address_, task, random_, 0, [](const auto&) {}));
-    return lost.empty() ? Status{} : violation("is lost with its topic", lost.front().from);
+    TRIBUTARY_ASSIGN(const bool is_whole,
+                     finish_partition(store_, address_, log(), leader.upload().last_term(), random_, 0));
+    return is_whole ? Status{} : violation("is lost with its topic", log().end_offset() - 1);
   }
 
   Status lose_objects() {

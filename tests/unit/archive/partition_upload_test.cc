@@ -140,14 +140,16 @@ TEST_F(PartitionUploadTest, RecordsThatComeDuringABacklog_BeginTheirOwnInterval)
   EXPECT_TRUE(upload_->is_idle());
 }
 
-TEST_F(PartitionUploadTest, Retention_WaitsForABackupUntilAnIntervalPassesWithoutAnUpload) {
+TEST_F(PartitionUploadTest, Retention_WaitsForABackupThatHasStalled) {
   lead();
   append(9);
   upload_->on_interval();
   EXPECT_EQ(upload_->retention_hold(), 0);
   upload_->on_interval();
-  EXPECT_EQ(upload_->retention_hold(), INT64_MAX);
+  EXPECT_TRUE(upload_->is_stalled());
+  EXPECT_EQ(upload_->retention_hold(), 0);
   step();
+  EXPECT_FALSE(upload_->is_stalled());
   EXPECT_EQ(upload_->retention_hold(), 3);
 }
 

@@ -40,6 +40,41 @@ TEST(Client, PutWithoutPayloadSigning_StillHasAChecksum) {
   EXPECT_EQ(store.requests().at(0).header("x-amz-checksum-crc32c"), "mnG7TA==");
 }
 
+std::string versions_answer(bool is_deleted) {
+  const auto entry = [](const char* kind, const char* key, const char* id, bool is_latest) {
+    return fmt::format("<{0}><Key>{1}</Key><VersionId>{2}</VersionId><IsLatest>{3}</IsLatest></{0}>", kind,
+                       key, id, is_latest);
+  };
+  return http("200 OK", "<ListVersionsResult>" +
+                            entry(is_deleted ? "DeleteMarker" : "Version", "k", "3", true) +
+                            entry("Version", "k", "2", false) + entry("Version", "k2", "1", false) +
+                            "</ListVersionsResult>");
+}
+
+TEST(Client, RemoveInAVersionedBucket_DeletesTheVersionsAndThenTheMarker) {
+  FakeStore store({http("204 No Content", "", "x-amz-delete-marker: true\r\n"), versions_answer(true),
+                   http("204 No Content"), http("204 No Content")});
+  ASSERT_TRUE(Client(store.options()).remove("k"));
+  ASSERT_EQ(store.requests().size(), 4u);
+  EXPECT_EQ(store.requests()[2].line(), "DELETE /archive/k?versionId=2 HTTP/1.1");
+  EXPECT_EQ(store.requests()[3].line(), "DELETE /archive/k?versionId=3 HTTP/1.1");
+}
+
+TEST(Client, ReplaceInAVersionedBucket_KeepsTheCurrentVersion) {
+  FakeStore store(
+      {http("200 OK", "", "x-amz-version-id: 3\r\n"), versions_answer(false), http("204 No Content")});
+  ASSERT_TRUE(Client(store.options()).replace("k", as_bytes("x")));
+  ASSERT_EQ(store.requests().size(), 3u);
+  EXPECT_EQ(store.requests()[2].line(), "DELETE /archive/k?versionId=2 HTTP/1.1");
+}
+
+TEST(Client, LockedVersion_StaysHiddenAndIsNoFailure) {
+  FakeStore store({http("204 No Content", "", "x-amz-delete-marker: true\r\n"), versions_answer(true),
+                   http("403 Forbidden", "<Error><Code>AccessDenied</Code></Error>")});
+  ASSERT_TRUE(Client(store.options()).remove("k"));
+  EXPECT_EQ(store.requests().size(), 3u);
+}
+
 TEST(Client, ExpectedOwner_IsInEachRequest) {
   FakeStore store({http("403 Forbidden", "<Error><Code>AccessDenied</Code></Error>")});
   ClientOptions options = store.options();

@@ -52,7 +52,8 @@ class ArchiveSurveyor {
     TRIBUTARY_TRY(read_now());
     if (!settings_damage_.empty()) survey_.settings_fault = settings_damage_.front();
     if (survey_.is_own) TRIBUTARY_TRY(update_log_ends());
-    if (survey_.is_own) TRIBUTARY_TRY(find_existing());
+    if (survey_.is_own)
+      TRIBUTARY_TRY(find_existing(std::ranges::count(status.faults, "hold", &ArchiveFault::kind) > 0));
     return std::move(survey_);
   }
 
@@ -120,6 +121,7 @@ class ArchiveSurveyor {
     SurveyedPartition& partition = topic.partitions[address.partition];
     const PartitionKey key{address.topic_id, address.partition};
     examined_.insert(key);
+    topic.has_marks = topic.has_marks || stored.has_marked_start();
     has_marks_ = has_marks_ || (stored.tiering && stored.has_marked_start());
     archive::OffsetRange expected{INT64_MAX, 0};
     if (partition.log) {
@@ -131,6 +133,8 @@ class ArchiveSurveyor {
     }
     partition.found = archive::examine(stored, expected);
     partition.lacks_end_mark = archive::lacks_end_mark(stored);
+    partition.is_end_accepted =
+        std::ranges::count(stored.accepted, archive::kAnyEnd, &archive::OffsetRange::until) > 0;
     for (const archive::SegmentObject& object : options_.deep ? stored.objects : partition.found.too_small) {
       read_bytes_ += object.size;
       const reports::Address place{address.cluster_id, address.topic, address.topic_id, address.partition};
@@ -198,11 +202,27 @@ class ArchiveSurveyor {
     return {};
   }
 
-  Status find_existing() {
+  Status find_existing(bool is_held) {
     TRIBUTARY_ASSIGN(const Metadata all, session_.cluster().whole_metadata());
-    for (const TopicInfo& topic : all.topics) {
-      const auto archived = survey_.topics.find({topic.name, topic.id});
-      if (archived != survey_.topics.end()) archived->second.exists = true;
+    std::map<std::string, Uuid> ids;
+    for (const TopicInfo& topic : all.topics) ids.emplace(topic.name, topic.id);
+    for (auto& [key, topic] : survey_.topics) {
+      const auto named = ids.find(topic.name);
+      topic.exists = named != ids.end() && named->second == topic.id;
+      topic.is_replaced = !topic.exists && (is_held || named != ids.end());
+      if (!topic.exists && !topic.is_replaced) TRIBUTARY_TRY(add_empty_partitions(topic));
+    }
+    return {};
+  }
+
+  // A partition of a deleted topic that has no folder has lost all its replicas before its first upload.
+  Status add_empty_partitions(SurveyedTopic& topic) {
+    if (topic.manifest.empty() || (!topic.has_marks && topic.objects() > 0)) return {};
+    TRIBUTARY_ASSIGN(const auto namesakes, read_archive_contents<reports::StoredTopic>(
+                                               session_, fmt::format("{}/{}", survey_.cluster, topic.name)));
+    const auto stored = std::ranges::find(namesakes, topic.id.to_string(), &reports::StoredTopic::id);
+    for (int32_t index = 0; stored != namesakes.end() && index < stored->partitions; ++index) {
+      if (!examined_.contains({topic.id, index})) topic.partitions[index].lacks_end_mark = true;
     }
     return {};
   }

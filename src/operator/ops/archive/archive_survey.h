@@ -13,6 +13,7 @@ namespace tributary::ops {
 struct SurveyedPartition {
   archive::PartitionFindings found;
   bool lacks_end_mark = false;
+  bool is_end_accepted = false;           // an operator knows that the last records may be missing
   std::optional<reports::LeaderLog> log;  // as before the listing; null: no leader archives the partition
 };
 
@@ -20,8 +21,10 @@ struct SurveyedTopic {
   std::string name;
   Uuid id;
   bool exists = false;           // in this cluster
+  bool is_replaced = false;      // another topic has its name, or the cluster is awaiting recovery
   bool is_archived_now = false;  // the topic exists, and is chosen for the archive
-  std::string manifest;          // the key of the newest one; empty: there is none
+  bool has_marks = false;  // its leaders have recorded where partitions begin, so they record their ends too
+  std::string manifest;    // the key of the newest one; empty: there is none
   std::map<int32_t, SurveyedPartition> partitions;
   std::vector<std::string> damage;  // a message for each object that cannot be read
 

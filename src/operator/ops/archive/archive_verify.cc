@@ -31,10 +31,7 @@ class TopicVerdict {
       TRIBUTARY_TRY(judge_gaps(index, partition, options.accept_gaps));
       TRIBUTARY_TRY(judge_compaction(index, partition, options.accept_gaps));
       judge_log(index, partition);
-      if (survey_.is_own && !topic_.exists && partition.lacks_end_mark)
-        add_note(index, "unknown_end",
-                 "the topic was deleted, and no leader recorded where its log ended, so its last records may "
-                 "be missing");
+      TRIBUTARY_TRY(judge_end(index, partition, options.accept_gaps));
       for (const archive::OffsetRange& overlap : partition.found.overlaps)
         add_note(index, "overlap",
                  fmt::format(
@@ -95,6 +92,26 @@ class TopicVerdict {
       add_note(index, "accepted_gap",
                fmt::format("the archive lacks {}; this gap is accepted", to_string(gap)), gap);
     has_accepted_ = has_accepted_ || !accepted.empty();
+    return {};
+  }
+
+  // The topics of a lost cluster have no known end either. Its recovery reports what they have lost.
+  Status judge_end(int32_t index, const SurveyedPartition& partition, bool accepts) {
+    if (!survey_.is_own || topic_.exists || !partition.lacks_end_mark) return {};
+    const std::string text =
+        "the topic was deleted, and no replica has recorded where its log ended, so its last records may be "
+        "missing";
+    if (!topic_.is_replaced && !partition.is_end_accepted) {
+      if (!accepts) {
+        add_failure(index, "unknown_end", text + "; start the brokers that had it, or use --accept-gaps");
+        return {};
+      }
+      const reports::Address address{survey_.cluster, topic_.name, topic_.id, index};
+      TRIBUTARY_TRY(ask_archive(session_, reports::kAcceptGap,
+                                {address, partition.found.stored.until, archive::kAnyEnd}));
+    }
+    add_note(index, "unknown_end", text);
+    has_accepted_ = has_accepted_ || !topic_.is_replaced;
     return {};
   }
 

@@ -63,13 +63,15 @@ Status await_last_uploads(Session& session, const ArchiveSource& source) {
   TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
   if (here.cluster_id != source.cluster) return {};
   WaitNotes notes(session.report);
-  const Deadline end = session.cluster().deadline();
+  Deadline end = session.cluster().deadline();
+  int64_t left = INT64_MAX;
   do {
-    // An upload that fails has no records any more, and a broker that does not answer uploads nothing.
+    // The restore names a partition whose upload fails, and a broker that does not answer uploads nothing.
     const auto status = read_archive_status(session);
     if (!status || status->last_uploads == 0 ||
         std::ranges::count(status->faults, "upload", &ArchiveFault::kind) > 0)
       return {};
+    if (std::exchange(left, status->last_uploads) > status->last_uploads) end = session.cluster().deadline();
     notes.say(fmt::format("waiting for the last uploads of {} deleted partitions", status->last_uploads));
   } while (Cluster::pause(end));
   return fail(Errc::kBusy,

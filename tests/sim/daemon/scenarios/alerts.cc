@@ -301,7 +301,9 @@ void store_down(Site& site) {
   os::sleep(kHour + kMinute);
   site[1].machine.wall_offset += 3 * kHour;
   prometheus.fires({"ArchiveDown", "ArchiveBehind", "HourlyFilesBehind"}, 12);
+  site.produce("orders", Range{0, 200, 10'000});
   site.tool("topic alter-config orders --set retention.ms=1000");
+  site[1].disk("/disk0").set_full(true);
   prometheus.fires({"ArchiveLostRecords"});
 }
 

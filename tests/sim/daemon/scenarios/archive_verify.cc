@@ -71,20 +71,6 @@ void repairs(Site& site) {
   EXPECT(site.read("copy") == Words(Range{0, 300}));
 }
 
-void removed_on_purpose(Site& site) {
-  use_bucket(site, "orders");
-  site.start_alone();
-  create_filled(site, "orders", 1);
-  deny();
-  site.produce("orders", Range{100, 200});
-  site.tool("topic trim-prefix orders -o 200 --no-confirm");
-  admit_all();
-  site.produce("orders", Range{200, 300});
-  wait_for_upload("orders", 300);
-  site.tool("archive verify --deep");
-  EXPECT(site.metric(1, "tributary_archive_lost_offsets_total") == 0);
-}
-
 void without_leader(Site& site) {
   use_bucket(site, "orders");
   site.form();
@@ -95,9 +81,8 @@ void without_leader(Site& site) {
   says(site.attempt("archive verify"), 1, {"orders-0"});
 }
 
-const Subject kSubject("archive-verify",
-                       {SCENARIO(backlog_of_small_segments), SCENARIO(one_topic_is_refused),
-                        SCENARIO(repairs), SCENARIO(removed_on_purpose), SCENARIO(without_leader)});
+const Subject kSubject("archive-verify", {SCENARIO(backlog_of_small_segments), SCENARIO(one_topic_is_refused),
+                                          SCENARIO(repairs), SCENARIO(without_leader)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_verify

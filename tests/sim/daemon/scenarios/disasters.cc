@@ -190,7 +190,7 @@ class Story {
     return (region.is_held || region.is_cut) && !region.is_failed_over &&
            std::ranges::all_of(topic.at("findings"), is_late) &&
            re2::RE2::PartialMatch(at(kCentre).attempt("archive status --output json").output,
-                                  name + R"(-0: [^"]*behind a transaction)");
+                                  name + R"(-0: [^"]*blocked by an open transaction)");
   }
 
   void wait_until_archived(const std::string& name) {
@@ -338,7 +338,16 @@ class Story {
 
   void start_with(const std::string& name, const Platform::Disks& disks) const {
     platform_.start_with(disks);
-    at(name).wait_until_healthy();
+    // The store may be refusing writes, which is no concern here.
+    const auto is_of_archive = [](const Json& problem) {
+      return has(problem.dump(), "the archive has a problem");
+    };
+    const auto is_serving = [&](const Json& health) {
+      return health.at("healthy") == true || (health.at("brokers") == 3 && health.at("partitions").empty() &&
+                                              health.at("failed_coordinators").empty() &&
+                                              std::ranges::any_of(health.at("problems"), is_of_archive));
+    };
+    EVENTUALLY(is_serving(at(name).json("cluster health --timeout 5s")));
   }
 
   void recover(const std::string& region) { recover_cluster(states_[kCentre].is_held ? kCentre : region); }

@@ -141,7 +141,7 @@ TEST_P(ArchiverTest, StoreThatFails_GetsEverythingLater) {
 }
 
 // While the store does not answer, a new leader does not know how far the archive is.
-TEST_P(ArchiverTest, StoreThatFailsOverARestart_IsSeenInLagAndLoss) {
+TEST_P(ArchiverTest, StoreThatFailsOverARestart_IsSeenInLagAndHoldsRetention) {
   auto all = settings();
   all.insert(all.end(), {"log.retention.check.interval.ms=20", "log.segment.delete.delay.ms=0"});
   RunningBroker broker(all, archive());
@@ -163,9 +163,11 @@ TEST_P(ArchiverTest, StoreThatFailsOverARestart_IsSeenInLagAndLoss) {
     const auto reply = client.call<wire::FetchResponse>(fetch_request({"t", {}}, {.offset = 5}), 12);
     return only_partition(reply) ? only_partition(reply)->log_start_offset : -1;
   };
-  ASSERT_TRUE(eventually([&] { return first_offset() == 5; }));
+  EXPECT_EQ(first_offset(), 0);
   store_.set_fault(std::nullopt);
-  EXPECT_TRUE(eventually([&] { return broker.metric("tributary_archive_lost_offsets_total") == 4; }));
+  ASSERT_TRUE(eventually([&] { return first_offset() == 5; }));
+  EXPECT_TRUE(reaches(5));
+  EXPECT_EQ(broker.metric("tributary_archive_lost_offsets_total"), 0);
 }
 
 TEST_P(ArchiverTest, TopicThatBecomesTiered_IsStoredFromThenOn) {
