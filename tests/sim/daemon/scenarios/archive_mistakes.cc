@@ -36,7 +36,8 @@ void first_records_are_lost(Site& site) {
   use_bucket(site, ".*");
   site.start_alone();
   create_tiered(site, "clicks", 2);
-  EVENTUALLY(progress_has(",200,"));
+  create_filled(site, "orders", 1);  // so that the progress is recorded again, with the empty log
+  EVENTUALLY(progress_has(",200,") && progress_has(",100,"));
   site.stop({1});
   lose(objects_of_hour("clicks", 0));  // as a lifecycle rule does it
   for (const char* mark : {"/absent-", "/tiering-"}) lose(keys_with({"/clicks/", mark}));

@@ -51,8 +51,9 @@ void killed_during_last_upload(Site& site) {
   admit_all();
   site.form({1});
   EVENTUALLY(!keys_with({"/gone-"}).empty());
-  says(site.attempt("archive verify"), 0, {"its last records may be missing"});
-  says(site.attempt("restore orders --wait"), 1, {"may have a gap at its end", "restored 1 records"});
+  EVENTUALLY(site.attempt("archive verify"));
+  site.tool("restore orders --wait");
+  EXPECT(site.tool("consume orders -o :end --read-committed") == "1\n2\n");
 }
 
 // The marker's timestamp is in the current hour, so the old record waits with it.
