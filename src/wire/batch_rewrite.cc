@@ -1,6 +1,9 @@
 #include "tributary/wire/batch_rewrite.h"
 
 #include <algorithm>
+#include <cstring>
+
+#include <algorithm>
 
 #include "record_writer.h"
 #include "tributary/wire/batch_layout.h"
@@ -18,12 +21,8 @@ void seal(std::vector<uint8_t>& out, size_t start) {
 void append_records(const BatchView& batch, std::span<const RecordView> kept,
                     std::optional<TimestampMs> horizon, std::vector<uint8_t>& out) {
   for (const RecordView& one : kept) {
-    if (horizon) {
-      write_record(out, timestamp_of(batch, one) - *horizon, one.offset_delta, one.body());
-    } else {
-      const ByteView bytes = one.bytes();
-      out.insert(out.end(), bytes.begin(), bytes.end());
-    }
+    const int64_t delta = horizon ? timestamp_of(batch, one) - *horizon : one.timestamp_delta;
+    write_record(out, delta, one.offset_delta, one.body());
   }
 }
 
@@ -82,6 +81,28 @@ void write_gap(Offset first, Offset last, LeaderEpoch epoch, std::vector<uint8_t
   store_be(at + kBaseTimestampAt, base_timestamp);
   store_be(at + kCountAt, int32_t{0});
   seal(out, start);
+}
+
+size_t remove_positions(MutableBytes batches) {
+  size_t kept = 0;
+  Offset last = -1;
+  LeaderEpoch epoch = kNoLeaderEpoch;
+  for (ByteView rest = batches; const auto batch = BatchView::parse(rest);) {
+    const size_t size = batch->size();
+    last = batch->last_offset();
+    epoch = batch->leader_epoch();
+    // The cleaner can leave a position without its record.
+    if (!batch->is_control() || batch->has_producer()) {
+      std::memmove(batches.data() + kept, rest.data(), size);
+      kept += size;
+    }
+    rest = rest.subspan(size);
+  }
+  if (kept > 0 || last < 0) return kept;
+  std::vector<uint8_t> gap;
+  write_gap(last, last, epoch, gap);
+  std::ranges::copy(gap, batches.begin());
+  return gap.size();
 }
 
 }  // namespace tributary::wire

@@ -62,6 +62,7 @@ struct Account {
   // The retention settings that the link has given to a mirror. An empty value stands for the default.
   std::map<std::string, std::string> retention = {};
   TimestampMs reset_ms = 0;  // when it began anew because its target had been deleted; 0: never
+  bool is_table = false;     // the source of a gathering is compacted; only the coordinator asks it
   bool operator==(const Account&) const = default;
 };
 
@@ -76,6 +77,12 @@ struct AccountName {
 struct MirrorGaps {
   std::vector<OffsetSpan> spans = {};  // ascending
   Offset merged_until = 0;             // spans below it were joined, so they can include copied offsets
+  // The last time that the copy, gathered or not, continued without a check for a rollback of its source.
+  struct Unchecked {
+    Offset offset = -1;
+    TimestampMs time_ms = 0;  // 0: never
+    bool operator==(const Unchecked&) const = default;
+  } unchecked = {};
 
   bool contains(const OffsetSpan& gap) const;
   void add(const OffsetSpan& gap);
@@ -117,7 +124,7 @@ struct LinkAccounts {
 
   // `defaults` is the configuration of the default broker, or null.
   static LinkAccounts read(std::string_view link, const control::ConfigMap* defaults);
-  MirrorGaps gaps_of(const AccountName& name, int32_t partition) const;
+  MirrorGaps gaps_of(const AccountName& name, int32_t partition) const;  // without `unchecked`
 };
 // Returns an empty Waiver if there is none, or if it cannot be read.
 Waiver read_waiver(std::string_view link, const control::ConfigMap* defaults);

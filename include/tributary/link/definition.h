@@ -24,7 +24,8 @@ enum class FlowMode {
   kMirror,  // copies whole batches at the source's offsets, into topics that nobody else writes to
   kGather,  // filters records and merges them into topics of any name, exactly once
 };
-enum class Unparsable { kDrop, kKeep, kDeadLetter };
+// By default, a replay drops such records and reports them. Other flows write them to dead_letter_topic().
+enum class Unparsable { kDrop, kKeep, kDeadLetter, kDefault };
 // What to do if the source has deleted records before they were copied.
 enum class Lost {
   kStop,  // the partition fails and reports it
@@ -97,7 +98,7 @@ struct FlowDefinition {
   FlowMode mode = FlowMode::kMirror;
   std::string into = "{topic}";  // name here; {topic} and {link} are replaced
   std::string filter;            // gather only; empty: keeps all records
-  Unparsable unparsable = Unparsable::kDrop;
+  Unparsable unparsable = Unparsable::kDefault;
   std::string dead_letter;  // topic for records that cannot be used
   StartAt start;
   std::optional<TimestampMs> end;   // gather only; the first record from then on ends the copy
@@ -107,8 +108,13 @@ struct FlowDefinition {
   bool archive = false;                    // also reads records that only the source's archive still has
   std::optional<ReplayDefinition> replay;  // gather only; in place of end and partitions
   std::optional<int64_t> retention_ms;     // mirror only; in place of the source's; -1: for ever
+  bool keep_partitions = false;            // gather only; see GatherLayout::by_key
   bool operator==(const FlowDefinition&) const = default;
 };
+
+inline constexpr std::string_view kUnparsableSuffix = ".unparsable";
+// Returns the topic for the records that the flow cannot use for the topic `into`.
+std::string dead_letter_topic(const FlowDefinition& flow, std::string_view into);
 
 bool takes_partition(const FlowDefinition& flow, size_t partition);  // of the source
 // If two flows of a link gather one topic into one target, only the first reads it. Returns whether the

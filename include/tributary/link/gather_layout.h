@@ -21,6 +21,9 @@ struct GatherLayout {
   };
   Uuid topic_id = {};  // of the gathered topic
   std::vector<Step> steps = {};
+  // For a table. Each of its first partitions() partitions reads all source partitions, and keeps the keys
+  // that place_by_key() gives it. So a key reaches one partition, however its sources are partitioned.
+  bool by_key = false;
 
   std::optional<size_t> reader_of(size_t source_partition) const;  // null: not decided yet
   // Decides for all of `sources` partitions. The topic has `partitions` now.

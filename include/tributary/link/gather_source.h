@@ -9,6 +9,7 @@
 #include "tributary/link/aborted_records.h"
 #include "tributary/link/failback.h"
 #include "tributary/link/gather_stage.h"
+#include "tributary/link/key_ids.h"
 #include "tributary/link/lineage.h"
 #include "tributary/link/origin_paths.h"
 #include "tributary/link/position_keeper.h"
@@ -30,6 +31,9 @@ struct GatherFlow {
   std::optional<Filter> filter;
   uint32_t filter_id = 0;  // is stored with the records that it selected; 0: no filter
   Unparsable unparsable = Unparsable::kDrop;
+  // For Unparsable::kDefault. A record that the topic cannot store is then no dead letter, but fails the
+  // source.
+  bool has_default_letters = false;
   StartAt start;
   std::optional<TimestampMs> end;
   Timestamps timestamps = Timestamps::kKeep;
@@ -62,6 +66,7 @@ struct GatherHome {
   PositionKeeper keeper;
   const PositionTable& table;
   bool is_known = false;  // the positions have been read from the log
+  KeyIds key_ids = {};
 };
 
 enum class GatherState {
@@ -92,7 +97,9 @@ class GatherSource final : public SourceTarget {
     std::vector<AncestorEnd> ancestors = {};
     schema::Catalog* catalog = nullptr;  // for the filter; it must not wait
     bool keeps_producers = false;        // see GatherStage::add_unchanged()
-    bool keeps_tombstones = false;       // see RecordSelector::Selection
+    bool keeps_tombstones = false;       // see RecordSelector::Selection, also for the next two
+    bool is_table = false;
+    int32_t key_partitions = 0;
   };
   void know(Knowledge known);
   Offset next() const override { return next_; }

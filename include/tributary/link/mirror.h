@@ -93,6 +93,9 @@ class MirrorPartition final : public SourceTarget {
   // The source's offset from which on it has other records; -1: there is none, or it is not found yet.
   Offset fork() const { return search_ && search_->is_done() ? search_->fork() : -1; }
 
+  // Says which deletion of the source the mirror has not followed, and why. Empty: there is none.
+  std::string unfollowed_deletion() const;
+
   // Called before offsets that the source has lost are skipped. It has the gap stored, and returns false
   // until that is done, so that no crash or change of leader can hide it.
   std::function<bool(const OffsetSpan& gap)> record_gap = [](const OffsetSpan&) { return true; };
@@ -140,6 +143,7 @@ class MirrorPartition final : public SourceTarget {
   // The lowest end below next() that the source has reported since the last comparison.
   std::optional<Offset> shorter_end_;
   Offset skipped_until_ = 0;  // the end of the last hole in the source's archive
+  OffsetSpan unfollowed_;     // the offsets here of what the source has deleted
   Offset source_end_ = -1;
   Offset first_end_ = -1;  // of the source, when it was first reported
 };

@@ -28,6 +28,9 @@ std::optional<int32_t> partition_in_headers(std::span<const wire::Header> header
 std::optional<int32_t> partition_of_key(const std::optional<ByteView>& key, PartitionBy hash,
                                         int32_t partitions);
 
+// For GatherLayout::by_key. It chooses as Kafka's Java clients do, but leaves out the key's schema id.
+int32_t place_by_key(const wire::RecordView& record, int32_t partitions, int32_t source);
+
 // `source` is the partition in which the record is now.
 int32_t place(const Placement& placement, std::string_view into, const wire::RecordView& record,
               int32_t source);

@@ -4,7 +4,7 @@
 // records without their position, and a position without its records is ignored. Therefore each record of a
 // source is here exactly once, whatever crashes or takes over, and nothing else has to be stored. A position
 // that describes no records names all sources, so nothing before it has to be read. Consumers ignore control
-// batches of unknown types.
+// batches of unknown types. Older ones, which may not, do not get them (wire::remove_positions).
 #pragma once
 #include <optional>
 #include <set>
@@ -67,6 +67,8 @@ struct Omissions {
   std::vector<OffsetSpan> repeated = {};  // a rewind or a fork has had them read again
   std::vector<Fork> forks = {};
   int64_t unparsable = 0;  // records that the filter could not read; only a replay keeps this count
+  int32_t key_partitions =
+      0;  // so many partitions share the source's keys (GatherLayout::by_key); 0: none do
   bool operator==(const Omissions&) const = default;
 };
 
@@ -88,6 +90,13 @@ struct SourcePosition {
   bool operator==(const SourcePosition&) const = default;
 };
 
+// The id that a schema has in the keys of a partition (key_ids.h).
+struct KeySchema {
+  uint32_t checksum = 0;  // of its text
+  int32_t id = 0;
+  bool operator==(const KeySchema&) const = default;
+};
+
 // Example: the next offset of the log is 100, and a fetch has returned the offsets 500 to 504 of a source.
 // The filter keeps 501, 502 and 504. One write then appends two batches:
 //
@@ -101,6 +110,7 @@ struct PositionBatch {
   int32_t data_records = 0;  // in the next batch, from all sources in their order; 0: no such batch
   uint32_t data_crc = 0;
   std::vector<SourcePosition> sources;
+  std::vector<KeySchema> key_schemas = {};  // all that the partition has so far
   bool operator==(const PositionBatch&) const = default;
 
   bool is_complete() const { return data_records == 0; }

@@ -1,6 +1,6 @@
 // Decides when the positions of all sources of a gathered partition have to be written again. Thus a new
 // leader need not read far back, and the last positions are never deleted: retention and DeleteRecords only
-// get as far as the newest committed batch that names all sources. Runs on the partition's shard.
+// get as far as the newest committed and synced batch that names all sources. Runs on the partition's shard.
 #pragma once
 #include "tributary/link/position_table.h"
 #include "tributary/replica/partition.h"
@@ -24,7 +24,7 @@ class PositionKeeper {
 
   bool is_due(TimestampMs now) const;
   TimestampMs wake_time() const;  // INT64_MAX: only a call can change that
-  // True if the state of the log requires a new batch of positions or a call of keep().
+  // True if the state of the log requires a new batch of positions, a call of keep() or a sync.
   bool is_asked_for() const;
 
   // Returns the timestamp for the batch: not newer than the newest record, so that no search by time ends at

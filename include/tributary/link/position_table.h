@@ -53,6 +53,7 @@ class PositionTable {
   PositionBatch complete() const;
   bool empty() const { return streams_.empty(); }
   size_t size() const { return streams_.size(); }
+  const std::vector<KeySchema>& key_schemas() const { return key_schemas_; }
 
  private:
   struct Name {
@@ -67,6 +68,7 @@ class PositionTable {
   // If a topic was deleted and created again, its predecessors are kept, because old metadata may still ask
   // for them, and a restored topic continues one of them. Oldest first.
   std::map<Name, std::vector<Stream>> streams_;
+  std::vector<KeySchema> key_schemas_;
 };
 
 }  // namespace tributary::link

@@ -10,6 +10,8 @@
 
 namespace tributary::link {
 
+class KeyIds;
+
 class RecordSelector {
  public:
   // The records that a placement gives to one partition.
@@ -17,6 +19,7 @@ class RecordSelector {
     const Placement* placement = nullptr;  // null: all records
     std::string_view topic = {};
     int32_t partition = 0;
+    int32_t key_partitions = 0;  // in place of a placement; see GatherLayout::by_key
   };
   // A failback saves the records of a tail, or those before it. They get headers with their origin.
   struct Saving {
@@ -38,6 +41,10 @@ class RecordSelector {
     TopicSchemas schemas = {};
     // For a compacted target: keeps each tombstone that may delete a record which the filter has kept.
     bool keeps_tombstones = false;
+    // For a compacted source: a value that the filter drops replaces one that it may have kept. So the record
+    // becomes a tombstone, if the filter would keep that.
+    bool is_table = false;
+    KeyIds* key_ids = nullptr;  // null: keys stay as they are
     // For a replay: a dead letter loses the key that its share group had to make up.
     bool removes_added_keys = false;
     Saving saving = {};
@@ -53,12 +60,16 @@ class RecordSelector {
   const std::vector<wire::RecordView>& dead_letters() const { return dead_letters_; }
   uint64_t seen() const { return seen_; }
   const UnparsableRecords& unparsable() const { return unparsable_; }
-  bool keeps_all() const { return kept_.size() == seen_; }
+  bool keeps_all() const { return kept_.size() == seen_ && !has_changed_records(); }
   bool has_changed_records() const { return !rewritten_.empty(); }
 
  private:
-  // Returns false if the filter is undecided.
-  bool judge(const wire::BatchView& batch, const wire::RecordView& record, const Selection& question);
+  // Both fail if they have to wait for a schema.
+  Status judge(const wire::BatchView& batch, const wire::RecordView& record, const Selection& question);
+  Status keep(wire::RecordView record, Offset offset, const Selection& question);
+  bool passes_as_tombstone(const Filter& filter, FilteredRecord filtered);
+  wire::RecordView with_key_id(const wire::RecordView& record, int32_t id);
+  wire::RecordView without_value(wire::RecordView record);
   wire::RecordView without_added_key(const wire::RecordView& record);
   wire::RecordView with_origin(const wire::RecordView& record, Offset offset, const Selection& question);
   wire::RecordView rewrite(const wire::RecordView& record, std::optional<ByteView> key,

@@ -30,6 +30,7 @@ struct FetchTerms {
   bool only_leader = false;  // the client does not support reading from followers (KIP-392)
   ArchiveReach reach = ArchiveReach::kRetained;
   bool wants_archive_notes = false;
+  bool hides_positions = false;  // of links, because the client may take control batches for records
   uint64_t rights =
       0;  // changes when the client or the access rules do, so that no partition rests unchecked
 

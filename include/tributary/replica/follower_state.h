@@ -10,6 +10,7 @@ namespace tributary::replica {
 
 // Returns the offset in wire::kDeletedTag, or 0.
 Offset deleted_until(const wire::FetchResponse::PartitionData& answer);
+Offset deleted_from(const wire::FetchResponse::PartitionData& answer);  // see Log::deleted_from()
 
 class FollowerState final : public FetchTarget {
  public:

@@ -389,6 +389,15 @@ class Log {
   // never above the log start.
   Offset deleted_until() const;
   Status note_deleted(Offset until);
+  // The records below this offset had already expired when a client deleted others. It survives a restart.
+  Offset deleted_from() const;
+  Status note_deleted_from(Offset offset);
+
+  // The log has no positions of links (link/position.h) from this offset on.
+  Offset positions_end() const;
+  // Returns how far the log can be deleted, so that a power failure cannot take its last positions. If that
+  // is less than `wanted`, a sync is due.
+  Offset deletable_until(Offset wanted);
 
   // Compaction, see cleaner.h. Below this offset superseded records are removed, and tombstones and markers
   // may be. Above it no tombstone or marker has ever been removed, not even if there was a crash, as long as

@@ -17,5 +17,8 @@ void write_empty_batch(const BatchView& batch, std::vector<uint8_t>& out);
 // of the first batch that it stands for.
 void write_gap(Offset first, Offset last, LeaderEpoch epoch, std::vector<uint8_t>& out,
                TimestampMs base_timestamp = kNoTimestamp);
+// Removes the positions of links from whole batches, and returns the size of the rest. If there is nothing
+// else, a gap takes the reader past them.
+size_t remove_positions(MutableBytes batches);
 
 }  // namespace tributary::wire

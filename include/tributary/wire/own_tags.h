@@ -67,6 +67,7 @@ inline constexpr uint32_t kRefusalTag = 10'100;
 inline constexpr uint32_t kTombstonesTag = 10'110;
 // An int64: DeleteRecords, and not retention, has removed the records below this offset. It is in responses
 // to the Fetch of a follower or a link, and next to the log start in ListOffsets if archive notes are wanted.
+// In Fetch, a second int64 may follow: the records below that offset had expired before.
 inline constexpr uint32_t kDeletedTag = 10'112;
 // For a partition in AlterPartition, without a value: the leader has emptied its log, and needs a new epoch.
 inline constexpr uint32_t kNewEpochTag = 10'111;

@@ -43,6 +43,8 @@ replica::FetchTerms terms_of(const wire::FetchRequest& message, int16_t version)
   terms.only_leader = terms.from_follower() || version < kFirstVersionOfRacks;
   terms.reach = reach_in(message.unknown_tags);
   terms.wants_archive_notes = wire::asks_for_archive_notes(message.unknown_tags);
+  // Newer clients skip control batches, and librdkafka commits the end of the log only if it gets them.
+  terms.hides_positions = version < kFirstVersionOfRacks && !terms.from_follower();
   return terms;
 }
 

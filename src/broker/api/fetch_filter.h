@@ -14,8 +14,8 @@ class FetchFilter {
  public:
   // Fails with kInvalidArgument and says what is wrong.
   static Result<std::shared_ptr<const FetchFilter>> compile(std::string_view text);
-  FetchFilter(std::string_view text, link::Filter filter)
-      : text_(text), filter_(std::move(filter)), is_simple_(filter_.is_simple()) {}
+  FetchFilter(std::string_view text, link::Filter filter, bool is_of_table)
+      : text_(text), filter_(std::move(filter)), is_simple_(filter_.is_simple()), is_of_table_(is_of_table) {}
   const std::string& text() const { return text_; }
   bool is_simple() const { return is_simple_; }
 
@@ -29,7 +29,7 @@ class FetchFilter {
  private:
   const std::string text_;
   const link::Filter filter_;
-  const bool is_simple_;
+  const bool is_simple_, is_of_table_;
 };
 
 }  // namespace tributary::broker

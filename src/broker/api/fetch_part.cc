@@ -246,8 +246,9 @@ void FetchPart::add_notes_for_copies(replica::Partition& partition, FetchItem& i
   if (const auto note = partition.on_fetch_of_copy(item.of->ask.offset))
     item.answer.unknown_tags.add(wire::kTombstonesTag, memory().copy(note->encode()));
   if (partition.deleted_until() == 0) return;
-  std::array<uint8_t, sizeof(Offset)> until{};
+  std::array<uint8_t, 2 * sizeof(Offset)> until{};
   store_be(until.data(), partition.deleted_until());
+  store_be(until.data() + sizeof(Offset), partition.log().deleted_from());
   item.answer.unknown_tags.add(wire::kDeletedTag, memory().copy(until));
 }
 
@@ -343,8 +344,11 @@ void FetchPart::read_records(Shard& here, replica::Partition& partition, FetchIt
   }
   if (from >= item.bound || (bytes_left_ == 0 && !nothing_yet_)) return;
   item.limit = std::min(ask.max_bytes, bytes_left_);
-  if (!filter_ && read_newest(here, partition, item)) return;
-  auto plan = plan_read(here, partition, {from, item.limit, terms_.isolation, nothing_yet_, !filter_}, item);
+  item.hides_positions = terms_.hides_positions && from < partition.log().positions_end();
+  const bool is_unchanged = !filter_ && !item.hides_positions;
+  if (is_unchanged && read_newest(here, partition, item)) return;
+  auto plan =
+      plan_read(here, partition, {from, item.limit, terms_.isolation, nothing_yet_, is_unchanged}, item);
   if (!plan) return;
   const auto size = plan->size(ReadMode::kCached);
   if (size && *size == 0) {
@@ -394,7 +398,10 @@ bool FetchPart::read_newest(Shard& here, replica::Partition& partition, FetchIte
 
 // Sends many records from the segment's file, but copies a few. Returns the number of bytes.
 Result<size_t> FetchPart::take_records(FetchItem& item, storage::ReadPlan& plan, size_t size, ReadMode mode) {
-  TRIBUTARY_ASSIGN(auto part, plan.in_file(mode));
+  std::optional<storage::ReadPlan::FilePart> part;
+  if (!item.hides_positions) {
+    TRIBUTARY_ASSIGN(part, plan.in_file(mode));
+  }
   if (part) {
     const size_t bytes = part->outcome.bytes;
     item.file = {std::move(part->file), part->position};
@@ -406,8 +413,10 @@ Result<size_t> FetchPart::take_records(FetchItem& item, storage::ReadPlan& plan,
   memory_left_ -= std::min(memory_left_, size);
   const MutableBytes buffer = memory().allocate(size);
   TRIBUTARY_ASSIGN(const auto outcome, plan.execute(buffer, mode));
-  take_result(item, outcome, buffer.first(outcome.bytes), size, outcome.bytes);
-  return outcome.bytes;
+  const size_t sent =
+      item.hides_positions ? wire::remove_positions(buffer.first(outcome.bytes)) : outcome.bytes;
+  take_result(item, outcome, buffer.first(sent), size, outcome.bytes);
+  return sent;
 }
 
 void FetchPart::note_sent(Shard& here, replica::Partition& partition, size_t bytes) const {

@@ -28,6 +28,7 @@ struct FetchItem {
   size_t inflated_limit = 0;                 // for a batch that is filtered
   std::string filtered_topic = {};           // its name chooses among schemas
   bool has_old_records = false;              // below the log start, in the archive
+  bool hides_positions = false;              // the read may meet some, and the client must not get them
 
   wire::FetchResponse::PartitionData take_answer(std::vector<net::FilePart>& files) {
     if (wire::are_to_add(*answer.records)) files.push_back(std::move(file));

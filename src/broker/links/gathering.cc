@@ -95,7 +95,7 @@ void Gathering::flush() {
   Intake intake(partition_);
   const Status stored = gather_.flush(shard_.node().clock.wall_ms());
   intake.add_to(shard_.traffic());
-  if (partition_.log().end_offset() > end) shard_.appended(partition_);
+  if (partition_.log().end_offset() > end || partition_.log().awaits_sync()) shard_.appended(partition_);
   if (!stored) {
     say(stored.error());
     for (const auto& [source, calls] : calls_) calls.second.set_back(stored.error().message);

@@ -215,10 +215,10 @@ void Links::request_metadata_refresh(const std::string& link) {
   if (at != links_.end() && at->second.agent) at->second.agent->request_metadata_refresh();
 }
 
-void Links::record_gap(const link::AccountName& name, int32_t partition, const link::OffsetSpan& gap) {
+GapRecorder* Links::recorder_of(const std::string& link) {
   node_.control.assert_owner();
-  const auto at = links_.find(name.link);
-  if (at != links_.end() && at->second.agent) at->second.agent->gaps().record(gaps_key(name, partition), gap);
+  const auto at = links_.find(link);
+  return at != links_.end() && at->second.agent ? &at->second.agent->gaps() : nullptr;
 }
 
 void Links::refresh_trims() {

@@ -28,11 +28,11 @@ class Links {
   // A shard has noticed that the source of `link` has changed.
   void request_metadata_refresh(const std::string& link);
   // A mirror that is led here wants to skip offsets of its source.
-  void record_gap(const link::AccountName& name, int32_t partition, const link::OffsetSpan& gap);
-  void refresh_trims();                 // see LinkAgent
-  void plan_again();                    // the hold has changed
-  void set_replaced(bool is_replaced);  // by a recovery
-  void tell_doubts();                   // an agent has learned which topics its source has replaced
+  GapRecorder* recorder_of(const std::string& link);  // null if the link does not run
+  void refresh_trims();                               // see LinkAgent
+  void plan_again();                                  // the hold has changed
+  void set_replaced(bool is_replaced);                // by a recovery
+  void tell_doubts();  // an agent has learned which topics its source has replaced
   std::vector<LinkReport> report() const;
 
   // What the other links that gather into the same partition allow; see link::GroupOffset::limit.

@@ -3,6 +3,7 @@
 #include "links/links.h"
 #include "shard/shard.h"
 #include "tributary/base/assert.h"
+#include "tributary/link/filter_batches.h"
 #include "tributary/link/promotion.h"
 #include "tributary/link/recovery_order.h"
 
@@ -19,12 +20,6 @@ void log_transitions(link::SourceTarget& target, const std::string& link, const 
                              std::string_view from, std::string_view to) {
     spdlog::info("link {}: copy of {}-{} into {}-{}: {} -> {} at offset {}", link, topic, index,
                  partition.name().topic, partition.name().partition, from, to, target.next());
-  };
-  target.on_unchecked = [&target, link, topic = feed.topic, index = feed.partition] {
-    spdlog::info(
-        "link {}: copy of {}-{} continues at offset {} without a check for a rollback, because retention or "
-        "compaction has removed the records to compare from the source",
-        link, topic, index, target.next());
   };
 }
 
@@ -62,6 +57,12 @@ void Gatherings::keep(replica::Partition& partition, bool wanted) {
   } else if (kept_.erase(key_of(partition)) > 0) {
     drop_if_empty(partition);
   }
+}
+
+// The retention decides when the positions are written again.
+void Gatherings::on_config(const replica::Partition& partition) {
+  if (const auto at = by_partition_.find(key_of(partition)); at != by_partition_.end())
+    at->second->flush_soon();
 }
 
 void Gatherings::clear() {
@@ -164,8 +165,10 @@ SourceFetch& ShardLink::lane_of(Copy& copy, const link::ReadRoute& route, bool i
   const SourceIsolation isolation = copy.mirror ? SourceIsolation::kAll : SourceIsolation::kCommitted;
   const link::FlowDefinition& flow = work_->link->flows[copy.feed.flow];
   // The source applies the filter as it stands. Which of the tombstones count is decided here.
-  const std::string filter =
-      copy.feed.keeps_tombstones ? fmt::format("({}) or not value exists", flow.filter) : flow.filter;
+  const std::string filter = copy.feed.is_table ? std::string(link::kTableFilterPrefix) + flow.filter
+                             : copy.feed.keeps_tombstones
+                                 ? fmt::format("({}) or not value exists", flow.filter)
+                                 : flow.filter;
   const SourceFetch::Way way{route.broker, route.tells_rack, isolation, filter, flow.archive, is_behind};
   for (size_t number = spread % connections;; number += connections) {
     auto& lane = lanes_[{way, number}];
@@ -183,6 +186,7 @@ void ShardLink::mirror(Copy& copy) {
       link::MirrorTerms{copy.feed.shifts, copy.feed.has_own_retention});
   copy.mirror->record_gap = [this, &copy](const link::OffsetSpan& gap) { return record_gap(copy, gap); };
   log_transitions(*copy.mirror, work_->link->name, copy.feed, *copy.partition);
+  watch_checks(copy);
   lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, *copy.mirror);
 }
 
@@ -190,9 +194,35 @@ void ShardLink::mirror(Copy& copy) {
 bool ShardLink::record_gap(const Copy& copy, const link::OffsetSpan& gap) {
   if (copy.feed.gaps.contains(gap)) return true;
   const link::AccountName name{work_->link->name, copy.partition->name().topic, copy.feed.topic};
-  net::post(shard_.node().control, [&service = shard_.links().service(), name, index = copy.feed.partition,
-                                    gap] { service.agents->record_gap(name, index, gap); });
+  tell_recorder([key = gaps_key(name, copy.feed.partition), gap](GapRecorder& to) { to.record(key, gap); });
   return false;
+}
+
+// Only copies that have an account are reported.
+void ShardLink::watch_checks(const Copy& copy) {
+  copy.target()->on_unchecked = [this, &copy] {
+    const link::AccountName name{work_->link->name, copy.partition->name().topic, copy.feed.topic};
+    const link::MirrorGaps::Unchecked unchecked{copy.target()->next(), shard_.node().clock.wall_ms()};
+    spdlog::info(
+        "link {}: copy of {}-{} continues at offset {} without a check for a rollback, because retention or "
+        "compaction has removed the records to compare from the source",
+        name.link, name.topic, copy.feed.partition, unchecked.offset);
+    if (copy.flow == link::kSchemasFlow || work_->cluster_id == shard_.node().cluster_id) return;
+    tell_recorder([key = gaps_key(name, copy.feed.partition), unchecked](GapRecorder& to) {
+      to.record_unchecked(key, unchecked);
+    });
+  };
+}
+
+void ShardLink::create_dead_letter_topic(const std::string& name) {
+  tell_recorder([name](GapRecorder& to) { to.create_dead_letter_topic(name); });
+}
+
+void ShardLink::tell_recorder(std::function<void(GapRecorder&)> call) {
+  net::post(shard_.node().control,
+            [&service = shard_.links().service(), link = work_->link->name, call = std::move(call)] {
+              if (GapRecorder* recorder = service.agents->recorder_of(link)) call(*recorder);
+            });
 }
 
 void ShardLink::gather(Copy& copy) {
@@ -202,9 +232,10 @@ void ShardLink::gather(Copy& copy) {
     TRIBUTARY_ASSERT(copy.source == nullptr, "a source must be in one lane only");
     copy.source = &source;
     log_transitions(source, work_->link->name, copy.feed, *copy.partition);
+    watch_checks(copy);
     source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch(),
                  copy.feed.ancestors, work_->source_schemas.get(), copy.feed.keeps_producers,
-                 copy.feed.keeps_tombstones});
+                 copy.feed.keeps_tombstones, copy.feed.is_table, copy.feed.key_partitions});
     lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, source, gathering);
   };
   const auto set_back = [&copy](const std::string& why) {
@@ -338,6 +369,7 @@ CopyReport ShardLink::report_of(const Copy& copy) const {
     report.reason = copy.lane->stalled(copy.feed);
     if (!report.reason.empty()) report.state = kStalled;
   }
+  if (report.reason.empty() && copy.mirror) report.reason = copy.mirror->unfollowed_deletion();
   report.lag_ms = copy.lane->lag_ms(copy.feed);
   if (report.reason.empty() && copy.source != nullptr && copy.source->awaits_transaction() &&
       report.lag_ms >= kLongTransactionMs)
@@ -447,6 +479,7 @@ void ShardLinks::on_role(replica::Partition& partition) {
 }
 
 void ShardLinks::on_config(replica::Partition& partition) {
+  gatherings_.on_config(partition);
   for (auto& [name, link] : links_) {
     if (link.feeds(partition)) link.retry_after({});
   }

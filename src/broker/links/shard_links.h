@@ -70,6 +70,7 @@ class Gatherings {
   void drop_if_empty(const replica::Partition& partition);
   // `wanted`: maintain the positions even while the partition has no source.
   void keep(replica::Partition& partition, bool wanted);
+  void on_config(const replica::Partition& partition);
   void clear();
 
  private:
@@ -83,6 +84,8 @@ class Gatherings {
   std::map<Key, std::unique_ptr<Gathering>> by_partition_;
   std::set<Key> kept_;
 };
+
+class GapRecorder;
 
 class ShardLink {
  public:
@@ -112,6 +115,7 @@ class ShardLink {
   void change_lane(const link::Feed& feed, const link::ReadRoute& route, bool is_behind);
   // The source's brokers contradict its known metadata, which has to be requested again.
   void request_metadata_refresh();
+  void create_dead_letter_topic(const std::string& name);
   // Copies that have stopped begin again, because the cause may be gone.
   void retry_after(std::chrono::seconds delay);
 
@@ -141,6 +145,8 @@ class ShardLink {
   void begin(Copy& copy, replica::Partition& partition);
   void mirror(Copy& copy);
   bool record_gap(const Copy& copy, const link::OffsetSpan& gap);
+  void watch_checks(const Copy& copy);
+  void tell_recorder(std::function<void(GapRecorder&)> call);
   void gather(Copy& copy);
   void end(Copy& copy);
   void retry();

@@ -78,7 +78,7 @@ void SourceFetch::add(const link::Feed& feed, Partition& partition, link::Gather
            .target = &source,
            .source = &source,
            .gathering = &gathering,
-           .dead_letters = link_.work().link->flows[feed.flow].dead_letter},
+           .dead_letters = dead_letter_topic(link_.work().link->flows[feed.flow], partition.name().topic)},
       partition);
 }
 
@@ -279,6 +279,9 @@ void SourceFetch::read_own(const Key& key, Partition& partition, Offset offset) 
 
 void SourceFetch::write_dead_letters(const Key& key, Partition& partition) {
   const Copy& copy = copies_.at(key);
+  const bool is_planned = !link_.work().link->flows[copy.feed.flow].dead_letter.empty();
+  if (!is_planned && !shard_.image()->find_topic(copy.dead_letters))
+    link_.create_dead_letter_topic(copy.dead_letters);
   dead_letters_.write(copy.dead_letters, copy.source->dead_letters(),
                       if_still_here(key, [this, key, &partition](const Status& written) {
                         if (!written) return finish(key, written);

@@ -110,6 +110,7 @@ Result<Account> parse_account(std::string_view text) {
   TRIBUTARY_TRY(fields.read("into_id", account.into_id));
   TRIBUTARY_TRY(fields.read("retention", account.retention));
   TRIBUTARY_TRY(fields.read("reset_ms", account.reset_ms));
+  TRIBUTARY_TRY(fields.read("table", account.is_table));
   const json* generations = fields.find("generations");
   if (generations == nullptr || !generations->is_array() || generations->empty() ||
       generations->size() > kMostGenerations)
@@ -128,6 +129,8 @@ Result<MirrorGaps> parse_mirror_gaps(std::string_view text) {
   std::vector<Offset> bounds;
   TRIBUTARY_TRY(fields.read("spans", bounds));
   TRIBUTARY_TRY(fields.read("merged_until", gaps.merged_until));
+  TRIBUTARY_TRY(fields.read("unchecked_at", gaps.unchecked.offset));
+  TRIBUTARY_TRY(fields.read("unchecked_ms", gaps.unchecked.time_ms));
   if (bounds.size() % 2 != 0 || (!bounds.empty() && bounds.front() < 0) ||
       std::ranges::adjacent_find(bounds, std::greater_equal<>()) != bounds.end())
     return wrong("spans", "expected pairs of offsets in ascending order");
@@ -152,6 +155,7 @@ std::string to_json(const Account& account) {
   json object{{"into_id", account.into_id.to_string()}, {"generations", json::array()}};
   if (!account.retention.empty()) object["retention"] = account.retention;
   if (account.reset_ms > 0) object["reset_ms"] = account.reset_ms;
+  if (account.is_table) object["table"] = true;
   for (const Generation& one : account.generations) object["generations"].push_back(generation_json(one));
   std::string text = json_text(object);
   for (json& one : object["generations"]) {
@@ -165,7 +169,10 @@ std::string to_json(const Account& account) {
 std::string to_json(const MirrorGaps& gaps) {
   std::vector<Offset> bounds;
   for (const OffsetSpan& span : gaps.spans) bounds.insert(bounds.end(), {span.from, span.until});
-  return json_text(json{{"spans", bounds}, {"merged_until", gaps.merged_until}});
+  json object{{"spans", bounds}, {"merged_until", gaps.merged_until}};
+  if (gaps.unchecked.time_ms > 0)
+    object.update({{"unchecked_at", gaps.unchecked.offset}, {"unchecked_ms", gaps.unchecked.time_ms}});
+  return json_text(object);
 }
 
 std::string to_json(const Waiver& waiver) {
@@ -193,8 +200,8 @@ LinkAccounts LinkAccounts::read(std::string_view link, const control::ConfigMap*
 
 MirrorGaps LinkAccounts::gaps_of(const AccountName& name, int32_t partition) const {
   const auto topic = gaps.find(name);
-  return topic != gaps.end() && topic->second.contains(partition) ? topic->second.at(partition)
-                                                                  : MirrorGaps{};
+  if (topic == gaps.end() || !topic->second.contains(partition)) return {};
+  return {topic->second.at(partition).spans, topic->second.at(partition).merged_until};
 }
 
 Waiver read_waiver(std::string_view link, const control::ConfigMap* defaults) {

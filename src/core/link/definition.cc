@@ -152,6 +152,8 @@ Status check_flow(const Fields& fields, const FlowDefinition& flow) {
   if (gathers && flow.retention_ms)
     return wrong(fields.path("retention_ms"),
                  "needs mode mirror; set retention.ms on the aggregate topic itself");
+  if (!gathers && flow.keep_partitions)
+    return wrong(fields.path("keep_partitions"), "needs mode gather; a mirror always keeps its partitions");
   if (!flow.filter.empty()) {
     if (const auto filter = Filter::compile(flow.filter); !filter)
       return wrong(fields.path("filter"), filter.error().message);
@@ -174,11 +176,15 @@ Result<FlowDefinition> read_flow(const json& object, size_t number) {
   TRIBUTARY_TRY(fields.read("mode", kModes, flow.mode));
   TRIBUTARY_TRY(fields.read("into", flow.into));
   TRIBUTARY_TRY(fields.read("filter", flow.filter));
-  TRIBUTARY_TRY(fields.read("unparsable", kUnparsable, flow.unparsable));
+  if (const json* given = fields.find("unparsable"); given != nullptr && !given->is_null()) {
+    flow.unparsable = Unparsable::kDrop;  // the default has no name
+    TRIBUTARY_TRY(fields.read("unparsable", kUnparsable, flow.unparsable));
+  }
   TRIBUTARY_TRY(fields.read("dead_letter", flow.dead_letter));
   TRIBUTARY_TRY(read_start(fields.find("start"), fields.path("start"), flow.start));
   TRIBUTARY_TRY(read_end(fields.find("end"), fields.path("end"), flow.end));
   TRIBUTARY_TRY(fields.read("partitions", flow.partitions));
+  TRIBUTARY_TRY(fields.read("keep_partitions", flow.keep_partitions));
   TRIBUTARY_TRY(fields.read("timestamps", kTimestamps, flow.timestamps));
   TRIBUTARY_TRY(fields.read("lost", kLost, flow.lost));
   TRIBUTARY_TRY(fields.read("archive", flow.archive));
@@ -247,12 +253,14 @@ json flow_json(const FlowDefinition& flow) {
               {"into", flow.into}, {"start", to_text(flow.start)}, {"lost", name_of(kLost, flow.lost)}};
   if (!flow.exclude.empty()) object["exclude"] = flow.exclude;
   if (!flow.filter.empty()) object["filter"] = flow.filter;
-  if (flow.mode == FlowMode::kGather) object["unparsable"] = name_of(kUnparsable, flow.unparsable);
+  if (flow.mode == FlowMode::kGather && flow.unparsable != Unparsable::kDefault)
+    object["unparsable"] = name_of(kUnparsable, flow.unparsable);
   if (!flow.dead_letter.empty()) object["dead_letter"] = flow.dead_letter;
   // These are written only if they are set, because older versions refuse fields that they do not know.
   if (flow.end) object["end"] = to_rfc3339(*flow.end);
   if (!flow.partitions.empty()) object["partitions"] = flow.partitions;
   if (flow.timestamps != Timestamps::kKeep) object["timestamps"] = name_of(kTimestamps, flow.timestamps);
+  if (flow.keep_partitions) object["keep_partitions"] = true;
   if (flow.archive) object["archive"] = true;
   if (flow.retention_ms) object["retention_ms"] = *flow.retention_ms;
   if (flow.replay) object["replay"] = replay_json(*flow.replay);
@@ -280,6 +288,12 @@ Result<StartAt> parse_start(std::string_view text) {
 std::string to_text(const StartAt& start) {
   if (start.kind == StartAt::Kind::kTime) return to_rfc3339(start.time_ms);
   return start.kind == StartAt::Kind::kLatest ? "latest" : "earliest";
+}
+
+std::string dead_letter_topic(const FlowDefinition& flow, std::string_view into) {
+  constexpr size_t kLongestTopicName = 249;
+  if (!flow.dead_letter.empty()) return flow.dead_letter;
+  return fmt::format("{}{}", into.substr(0, kLongestTopicName - kUnparsableSuffix.size()), kUnparsableSuffix);
 }
 
 bool takes_partition(const FlowDefinition& flow, size_t partition) {

@@ -71,11 +71,16 @@ class DoubtingCatalog final : public schema::Catalog {
 }  // namespace
 
 size_t filter_batches(ByteView batches, const Filter& filter, int32_t partition, size_t inflated_limit,
-                      RecordSelector& selector, std::vector<uint8_t>& out, TopicSchemas schemas) {
+                      RecordSelector& selector, std::vector<uint8_t>& out, TopicSchemas schemas,
+                      bool is_table) {
   DoubtingCatalog catalog(schemas.catalog);
   schemas.catalog = &catalog;
-  const RecordSelector::Selection question{
-      .filter = &filter, .partition = partition, .inflated_limit = inflated_limit, .schemas = schemas};
+  const RecordSelector::Selection question{.filter = &filter,
+                                           .partition = partition,
+                                           .inflated_limit = inflated_limit,
+                                           .schemas = schemas,
+                                           .keeps_tombstones = is_table,
+                                           .is_table = is_table};
   Output output(out);
   while (!batches.empty()) {
     const auto batch = wire::BatchView::parse(batches);

@@ -57,6 +57,7 @@ void GatherPartition::end_recovery() {
   if (recovery_->next_read()) return;
   recovery_.reset();
   home_.is_known = true;
+  home_.key_ids.in_use = table_.key_schemas();
   home_.keeper.begin();
   for (const auto& [key, source] : sources_) put_back(*source);
 }
@@ -221,6 +222,7 @@ void GatherPartition::assemble(std::vector<GatherStage::Pair>& pairs, Offset at,
       home_.partition.log().config().timestamp_type == wire::TimestampType::kLogAppendTime;
   for (GatherStage::Pair& pair : pairs) {
     auto& [position, data, timestamps, is_spare] = pair;
+    position.key_schemas = home_.key_ids.in_use;
     const LeaderEpoch epoch = home_.partition.leader_epoch();
     if (pair.is_marker()) {
       wire::stamp_base_offset(data, at);

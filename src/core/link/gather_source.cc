@@ -58,6 +58,10 @@ Result<GatherFlow> GatherFlow::make(const FlowDefinition& definition) {
     flow.filter_id = crc32c(as_bytes(definition.filter));
   }
   flow.unparsable = definition.unparsable;
+  if (flow.unparsable == Unparsable::kDefault) {
+    flow.has_default_letters = !definition.replay;
+    flow.unparsable = definition.replay ? Unparsable::kDrop : Unparsable::kDeadLetter;
+  }
   flow.start = definition.start;
   flow.end = definition.end;
   flow.timestamps = definition.timestamps;
@@ -118,6 +122,7 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch, int64_t rewind, T
     witnesses_ = staged->witnesses;
   rewinds_ ? resume_from(-1, kNoLeaderEpoch) : resume_from(next, epoch);
   omitted_ = omitted;
+  omitted_.key_partitions = known_.key_partitions;
   if (rewinds_) {
     rewound_from_ = next;
     omitted_.lost_offsets = omitted_.unparsable = omitted_.older_than = omitted_.older_until = 0;
@@ -406,6 +411,12 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
                                       end_};
   selection.schemas = {known_.catalog, key_.topic};
   selection.keeps_tombstones = known_.keeps_tombstones;
+  selection.is_table = known_.is_table;
+  selection.share = {.partition = home_.partition.name().partition, .key_partitions = known_.key_partitions};
+  if (known_.key_partitions > 0) selection.key_ids = &home_.key_ids;
+  // The source keeps its own dead letters. Otherwise two clusters could pass them to each other for ever.
+  if (flow_->has_default_letters && key_.topic.ends_with(kUnparsableSuffix))
+    selection.unparsable = Unparsable::kDrop;
   selection.removes_added_keys = flow_->replay.has_value();
   if (flow_->failback)
     selection.saving = {flow_->failback->tail_of(key_.partition), flow_->takes_tails, key_.cluster_id,
@@ -429,7 +440,8 @@ bool GatherSource::takes_whole(const wire::BatchView& batch) const {
 bool GatherSource::takes_unread(const wire::BatchView& batch) const {
   const RecordSelector::Selection selection = selection_for(batch);
   const bool keeps_all = selection.filter == nullptr && !selection.times.is_limited() &&
-                         selection.share.placement == nullptr && !flow_->failback;
+                         selection.share.placement == nullptr && known_.key_partitions == 0 &&
+                         !flow_->failback;
   return keeps_all && !home_.partition.log().config().compact_policy && takes_whole(batch) &&
          origins_.of(batch).front().clusters.empty();
 }
@@ -468,8 +480,9 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
   }
   if (FetchAction action = select(batch); action.kind != Kind::kFetch) return action;
   const std::vector<DeadLetter> letters = unusable(batch);
-  if (!letters.empty() && flow_->unparsable != Unparsable::kDeadLetter)
-    return fail_at(batch, letters.front());
+  const size_t unread = home_.selector.dead_letters().size();  // they come first
+  if (letters.size() > unread && (flow_->unparsable != Unparsable::kDeadLetter || flow_->has_default_letters))
+    return fail_at(batch, letters[unread]);
   if (!letters.empty() && batch.last_offset() >= letters_end_) {
     dead_letters_ = write_dead_letters(key_, batch, letters);
     return {Kind::kDeadLetter, -1,

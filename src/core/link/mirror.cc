@@ -418,11 +418,28 @@ void MirrorPartition::follow_deletions(const Answer& answer) {
   const auto here = [this](Offset start) {
     return std::min(shifts().behind(start), partition_.log().end_offset());
   };
-  const Offset deleted = here(replica::deleted_until(answer));
+  const Offset deleted = here(replica::deleted_until(answer)), from = here(replica::deleted_from(answer));
+  // A log can only be deleted from its start. Nobody has asked for that if only the mirror has these records.
+  if (terms_.has_own_retention && partition_.log().start_offset() < from) {
+    unfollowed_ = {from, deleted};
+    return;
+  }
+  unfollowed_ = {};
+  if (deleted > partition_.deleted_until()) (void)partition_.log().note_deleted_from(from);
   partition_.note_deleted(deleted);
   const Offset start = here(answer.log_start_offset);
   partition_.delete_once_committed(terms_.has_own_retention ? deleted : std::min(deleted, start));
   if (!terms_.has_own_retention) partition_.expire_once_committed(start);
+}
+
+std::string MirrorPartition::unfollowed_deletion() const {
+  if (unfollowed_.until <= partition_.log().start_offset()) return {};
+  return fmt::format(
+      "the source has deleted its records below offset {0}, but the mirror keeps them, because only it has "
+      "those "
+      "below {1}; to delete them here too, run 'tributary topic trim-prefix {2} -p {3} -o {0}'",
+      unfollowed_.until, std::min(unfollowed_.from, unfollowed_.until), partition_.name().topic,
+      partition_.name().partition);
 }
 
 Status abort_open_transactions(replica::Partition& partition, TimestampMs now) {

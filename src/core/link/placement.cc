@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tributary/base/parse_number.h"
+#include "tributary/link/key_ids.h"
 
 namespace tributary::link {
 namespace {
@@ -89,6 +90,11 @@ std::optional<int32_t> partition_of_key(const std::optional<ByteView>& key, Part
                           ? murmur2(*key) & uint32_t{INT32_MAX}
                           : static_cast<uint32_t>(crc32_z(0, key->data(), key->size()));
   return static_cast<int32_t>(number % static_cast<uint32_t>(partitions));
+}
+
+int32_t place_by_key(const wire::RecordView& record, int32_t partitions, int32_t source) {
+  return record.key ? *partition_of_key(key_without_id(record), PartitionBy::kMurmur2, partitions)
+                    : source % partitions;
 }
 
 int32_t place(const Placement& placement, std::string_view into, const wire::RecordView& record,

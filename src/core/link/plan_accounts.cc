@@ -197,6 +197,24 @@ void Planner::settle_generations(const AccountName& name, Account& account) {
   }
 }
 
+// Time does not settle this, because only an operator knows whether the source was rolled back.
+void Planner::report_unchecked(const AccountName& name) {
+  const auto partitions = stored_.gaps.find(name);
+  if (partitions == stored_.gaps.end()) return;
+  for (const auto& [partition, gaps] : partitions->second) {
+    if (gaps.unchecked.time_ms == 0 || stored_.waiver.covers(gaps.unchecked.time_ms)) continue;
+    plan_.deleted_sources.emplace(
+        name.into,
+        fmt::format(
+            "the copy of {}-{} continued at offset {} on {} without a check for a rollback, because the "
+            "source no longer had the records to compare; if the source was restored from a snapshot, "
+            "records "
+            "may be missing. 'tributary link waive {}' acknowledges this",
+            name.topic, partition, gaps.unchecked.offset, to_rfc3339(gaps.unchecked.time_ms), link_.name));
+    return;
+  }
+}
+
 void Planner::drop_gaps(const AccountName& name) {
   const auto gaps = stored_.gaps.find(name);
   if (gaps == stored_.gaps.end()) return;
@@ -214,6 +232,7 @@ void Planner::close_accounts() {
       is_owed ? miss_source(name, account) : account.generations.clear();
     }
     settle_generations(name, account);
+    if (!account.generations.empty()) report_unchecked(name);
     const auto stored = stored_.topics.find(name);
     are_all_open &= stored != stored_.topics.end();
     if (account.generations.empty()) {

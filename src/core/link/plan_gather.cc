@@ -16,6 +16,7 @@ std::pair<size_t, size_t> readers_of(const FlowDefinition& flow, size_t partitio
   if (!takes_partition(flow, partition)) return {0, 0};
   if (!flow.replay) {
     const auto reader = layout.reader_of(partition);
+    if (reader && layout.by_key) return {0, layout.partitions()};
     return {reader.value_or(0), reader ? *reader + 1 : 0};
   }
   const auto count = static_cast<size_t>(flow.replay->placement.partitions);
@@ -33,6 +34,10 @@ std::string misfit_of(const ReplayDefinition& replay, const SourceTopic& there,
         "it has {} partitions, but the replay was made for {}; delete the link, and replay again",
         topic->partitions.size(), replay.placement.partitions);
   return {};
+}
+
+bool is_table_unknown(const PlannedTopic& planned) {
+  return !planned.there.configs && planned.there.configs_fault.empty();
 }
 
 std::map<std::string, std::string> configs_of_new(std::string_view topic) {
@@ -55,19 +60,18 @@ void Planner::gather(const PlannedTopic& planned) {
   if (!flow.dead_letter.empty() && !refuses_name(flow.dead_letter) &&
       !here_.image.find_topic(flow.dead_letter))
     want_topic(flow.dead_letter, 1);
-  if (!topic) {
-    want_starts(planned);
-    const size_t before = parse_layout(setting(std::string(kGatherConfigPrefix) + planned.into)).partitions();
-    return want_topic(planned.into, flow.replay ? static_cast<size_t>(flow.replay->placement.partitions)
-                                                : std::max(there.partitions.size(), before));
-  }
+  if (!topic) return want_target(planned);
   refuse_leaderless(*topic);
-  const GatherLayout layout = flow.replay ? GatherLayout{} : keep_layout(*topic, there.partitions.size());
+  const GatherLayout layout = flow.replay ? GatherLayout{} : keep_layout(planned, *topic);
+  if (!flow.replay) is_table(there) ? protect_keys(planned) : protect_history(planned);
+  check_placement(planned, layout);
   const Rewind rewind = read_rewind(link_.name, flow.name, settings_);
   const bool keeps_producers =
       flow.replay && (link_.name == aside_link(planned.topic) || link_.name == aside_link(planned.into));
-  const bool keeps_tombstones = !flow.replay && !flow.filter.empty() && has_policy(topic->name, "compact");
   std::optional<TopicStart> start = accounted_start(planned, *topic);
+  const bool filters_table = note_table(planned) && !flow.filter.empty();
+  const bool keeps_tombstones =
+      filters_table || (!flow.replay && !flow.filter.empty() && has_policy(topic->name, "compact"));
   if (!start) return;
   skip_mirrored(planned, *topic, *start);
   if (flow.replay || there.partitions.empty() || layout.reader_of(there.partitions.size() - 1))
@@ -81,8 +85,28 @@ void Planner::gather(const PlannedTopic& planned) {
                              ancestors_of(is_own_source() ? Lineage{} : planned.lineage, i)});
       plan_.feeds.back().keeps_producers = keeps_producers;
       plan_.feeds.back().keeps_tombstones = keeps_tombstones;
+      plan_.feeds.back().is_table = filters_table;
+      plan_.feeds.back().key_partitions = layout.by_key ? static_cast<int32_t>(layout.partitions()) : 0;
     }
   }
+}
+
+// A table gets one partition, because each further one would read all sources again.
+void Planner::want_target(const PlannedTopic& planned) {
+  const SourceTopic& there = planned.there;
+  want_starts(planned);
+  if (const auto& replay = link_.flows[planned.flow].replay)
+    return want_topic(planned.into, static_cast<size_t>(replay->placement.partitions));
+  const bool needs_configs = !wire::holds_schemas(planned.into);
+  if (needs_configs && !there.configs_fault.empty())
+    return refuse(planned.into, there.configs_fault + ", or create the topic here");
+  if (needs_configs && !there.configs) return;
+  const size_t before = parse_layout(setting(std::string(kGatherConfigPrefix) + planned.into)).partitions();
+  const size_t wanted =
+      needs_configs && is_table(there) && may_place_by_key(planned) ? 1 : there.partitions.size();
+  const size_t topics_before = plan_.topics.size();
+  want_topic(planned.into, std::max(wanted, before));
+  if (needs_configs) want_table(planned, plan_.topics.size() > topics_before);
 }
 
 // A promoted mirror has the first records of its source already.
@@ -124,15 +148,29 @@ GatherLayout Planner::layout_of(const control::TopicImage& topic) const {
   const bool is_copy = record != nullptr && record->describes(topic.id);
   if (layout.topic_id != topic.id && !(is_copy && record->topic_id == layout.topic_id))
     layout = is_copy ? record->layout : GatherLayout{};
-  if (layout.partitions() > topic.partitions.size()) layout.steps.clear();
+  if (layout.partitions() > topic.partitions.size()) layout = {};
   layout.topic_id = topic.id;
   return layout;
 }
 
 // Returns the layout that feeds may use.
-GatherLayout Planner::keep_layout(const control::TopicImage& topic, size_t sources) {
+GatherLayout Planner::keep_layout(const PlannedTopic& planned, const control::TopicImage& topic) {
+  const size_t sources = planned.there.partitions.size();
   GatherLayout decided = layout_of(topic);
   GatherLayout wanted = layouts_.contains(topic.name) ? layouts_.at(topic.name) : decided;
+  if (wanted.steps.empty()) {
+    // Only the coordinator stores a layout, and it has asked for the source's settings by its second plan.
+    if (is_table_unknown(planned) && may_place_by_key(planned)) return decided;
+    wanted.by_key = wants_keys_placed(planned, topic);
+  }
+  if (const size_t count = wanted.steps.empty() ? topic.partitions.size() : wanted.partitions();
+      wanted.by_key && count > 1 && sources * count > kMostReplayCopies) {
+    refuse_for_good(topic.name,
+                    fmt::format("each of its {} partitions would have to read all {} partitions of {}; "
+                                "create it with fewer partitions, or with keep_partitions in the flow",
+                                count, sources, planned.topic));
+    return decided;
+  }
   wanted.extend(sources, topic.partitions.size());
   if (wanted != parse_layout(setting(std::string(kGatherConfigPrefix) + topic.name)))
     layouts_[topic.name] = wanted;

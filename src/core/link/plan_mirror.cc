@@ -203,6 +203,7 @@ MirrorTopic Planner::record_for(const PlannedTopic& planned, MirrorTopic record)
       generation_of(there.mirror ? &*there.mirror : nullptr, there.id).value_or(record.generation);
   if (there.layout.topic_id == there.id) {
     record.layout.steps = there.layout.steps;
+    record.layout.by_key = there.layout.by_key;
   } else if (there.mirror && there.mirror->describes(there.id)) {
     record.layout = there.mirror->layout;
   }

@@ -1,6 +1,6 @@
 // Makes one plan (tributary/link/plan.h). plan.cc checks the source, plan_mirror.cc has the mirrors,
-// plan_retention.cc their retention, plan_orders.cc the failbacks, plan_gather.cc the gathered topics, and
-// plan_accounts.cc the accounts.
+// plan_retention.cc their retention, plan_orders.cc the failbacks, plan_gather.cc the gathered topics,
+// plan_tables.cc those with compacted sources, and plan_accounts.cc the accounts.
 #pragma once
 #include "tributary/link/plan.h"
 
@@ -77,9 +77,20 @@ class Planner {
   std::string fault_of_target(const PlannedTopic& planned, const control::TopicImage* topic) const;
   void skip_mirrored(const PlannedTopic& planned, const control::TopicImage& topic, TopicStart& start) const;
   GatherLayout layout_of(const control::TopicImage& topic) const;
-  GatherLayout keep_layout(const control::TopicImage& topic, size_t sources);
+  GatherLayout keep_layout(const PlannedTopic& planned, const control::TopicImage& topic);
+  void want_target(const PlannedTopic& planned);
   bool refuses_name(const std::string& name);
   void want_topic(const std::string& name, size_t partitions);
+
+  static bool is_table(const SourceTopic& there);  // false while its settings are not known
+  bool may_place_by_key(const PlannedTopic& planned) const;
+  bool wants_keys_placed(const PlannedTopic& planned, const control::TopicImage& topic) const;
+  void want_table(const PlannedTopic& planned, bool is_first_source);
+  void protect_keys(const PlannedTopic& planned);
+  void protect_history(const PlannedTopic& planned);
+  void set_config(const std::string& topic, const std::string& name, const std::string& value);
+  void check_placement(const PlannedTopic& planned, const GatherLayout& layout);
+  bool note_table(const PlannedTopic& planned);  // returns what the stored account says
 
   bool has_accounts(const FlowDefinition& flow) const;
   AccountName account_name(const ChosenTopic& chosen) const;
@@ -93,6 +104,7 @@ class Planner {
   bool is_selected(const AccountName& name) const;
   void miss_source(const AccountName& name, Account& account);
   void settle_generations(const AccountName& name, Account& account);
+  void report_unchecked(const AccountName& name);
   void drop_gaps(const AccountName& name);
   void close_accounts();
   void note_flows();

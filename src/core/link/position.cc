@@ -82,6 +82,7 @@ std::optional<SourcePosition> read_source(const Wire::SourcePosition& from) {
   for (size_t i = 1; i < from.forks.size(); i += 2)
     position.omitted.forks.push_back({from.forks[i - 1], from.forks[i]});
   position.omitted.unparsable = from.unparsable;
+  position.omitted.key_partitions = from.key_partitions;
   position.kept_before = from.kept_before;
   for (auto rest = std::span(from.witnesses); rest.size() >= 4; rest = rest.subspan(4))
     position.witnesses.push_back({rest[0], LeaderEpoch{static_cast<int32_t>(rest[1])}, rest[2], rest[3]});
@@ -94,6 +95,9 @@ std::optional<PositionBatch> read_value(ByteView value) {
   Wire from;
   if (!in.ok() || version < kVersion || !from.decode(in, kVersion)) return std::nullopt;
   PositionBatch position{from.data_records, from.data_crc, {}};
+  for (size_t i = 1; i < from.key_schemas.size(); i += 2)
+    position.key_schemas.push_back(
+        {static_cast<uint32_t>(from.key_schemas[i - 1]), static_cast<int32_t>(from.key_schemas[i])});
   int64_t kept = 0;
   for (const auto& source : from.sources) {
     auto read = read_source(source);
@@ -135,6 +139,10 @@ std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_
   Wire to;
   to.data_records = position.data_records;
   to.data_crc = position.data_crc;
+  for (const KeySchema& one : position.key_schemas) {
+    to.key_schemas.push_back(one.checksum);
+    to.key_schemas.push_back(one.id);
+  }
   std::vector<std::vector<uint8_t>> runs;  // what `kept` points into
   runs.reserve(position.sources.size());
   for (const SourcePosition& source : position.sources) {
@@ -153,6 +161,7 @@ std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_
     out.done_until = source.done_until;
     out.lost_offsets = source.omitted.lost_offsets;
     out.unparsable = source.omitted.unparsable;
+    out.key_partitions = source.omitted.key_partitions;
     out.older_than = source.omitted.older_than;
     out.older_until = source.omitted.older_until;
     out.began = source.omitted.began;

@@ -45,7 +45,10 @@ bool PositionKeeper::is_asked_for_by_log() const {
                              partition_.visible_bytes() - visible_bytes_ >= bytes_between());
 }
 
-bool PositionKeeper::is_asked_for() const { return has_newer() || is_asked_for_by_log(); }
+bool PositionKeeper::is_asked_for() const {
+  const bool deletion_waits = partition_.asked_log_start() > partition_.log().start_offset();
+  return has_newer() || is_asked_for_by_log() || (deletion_waits && partition_.log().awaits_sync());
+}
 
 bool PositionKeeper::is_due(TimestampMs now) const {
   return at_once_ || is_asked_for_by_log() || read_ >= kMostBytes || now >= wake_time() ||

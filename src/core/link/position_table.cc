@@ -59,6 +59,7 @@ PositionTable::Stream& PositionTable::stream_of(const SourcePosition& position) 
 }
 
 void PositionTable::apply(const PositionBatch& position, Offset here) {
+  if (!position.key_schemas.empty()) key_schemas_ = position.key_schemas;
   for (const SourcePosition& source : position.sources) {
     Stream& stream = stream_of(source);
     stream.next = source.next;

@@ -1,7 +1,9 @@
 #include "tributary/link/record_selector.h"
 
 #include "tributary/link/failback.h"
+#include "tributary/link/key_ids.h"
 #include "tributary/link/placement.h"
+#include "tributary/schema/framing.h"
 #include "tributary/wire/letter_headers.h"
 
 namespace tributary::link {
@@ -18,6 +20,7 @@ Status RecordSelector::select(const wire::BatchView& batch, const Selection& que
   seen_ = 0;
   unparsable_ = {};
   scratch_.forget_schemas();  // a selector lives long, and schemas can be deleted
+  if (question.key_ids != nullptr) question.key_ids->forget_schemas();
   const Saving& saving = question.saving;
   if (saving.tail != nullptr && saving.tail->contains(batch) != saving.takes_tail) return {};
   if (inflated_.capacity() > kInflatedKept) std::vector<uint8_t>().swap(inflated_);
@@ -26,40 +29,77 @@ Status RecordSelector::select(const wire::BatchView& batch, const Selection& que
   while (const auto record = records.next()) {
     const Offset offset = batch.base_offset() + record->offset_delta;
     if (offset < question.from || offset >= question.until) continue;
-    const auto& [placement, topic, partition] = question.share;
+    const auto& [placement, topic, partition, key_partitions] = question.share;
     if (placement != nullptr && place(*placement, topic, *record, question.partition) != partition) continue;
-    if (!judge(batch, *record, question))
-      return fail(Errc::kBusy, "the filter waits for a schema: " + scratch_.why_undecided().message);
+    if (key_partitions > 1 && place_by_key(*record, key_partitions, question.partition) != partition)
+      continue;
+    TRIBUTARY_TRY(judge(batch, *record, question));
   }
   return records.at_end() ? Status{} : fail(Errc::kCorruption, "the records of a batch cannot be read");
 }
 
-bool RecordSelector::judge(const wire::BatchView& batch, const wire::RecordView& record,
-                           const Selection& question) {
+Status RecordSelector::judge(const wire::BatchView& batch, const wire::RecordView& record,
+                             const Selection& question) {
   ++seen_;
   const TimestampMs time = wire::timestamp_of(batch, record);
-  if (!question.times.contains(time)) return true;
-  Verdict verdict = Verdict::kKeep;
-  if (question.filter != nullptr) {
-    const FilteredRecord filtered{
-        &record, time, question.partition, batch.base_offset() + record.offset_delta, {}, question.schemas};
-    if (question.keeps_tombstones && !record.value && record.key) {
-      verdict = question.filter->may_concern(filtered, scratch_) ? Verdict::kKeep : Verdict::kDrop;
-    } else {
-      verdict = question.filter->evaluate(filtered, scratch_);
-    }
-    if (verdict == Verdict::kUnparsable) unparsable_.add(filtered);
+  if (!question.times.contains(time)) return {};
+  const Offset offset = batch.base_offset() + record.offset_delta;
+  if (question.filter == nullptr) return keep(record, offset, question);
+  const FilteredRecord filtered{&record, time, question.partition, offset, {}, question.schemas};
+  if (question.keeps_tombstones && !record.value && record.key)
+    return question.filter->may_concern(filtered, scratch_) ? keep(record, offset, question) : Status{};
+  switch (question.filter->evaluate(filtered, scratch_)) {
+    case Verdict::kKeep:
+      return keep(record, offset, question);
+    case Verdict::kDrop:
+      if (!question.is_table || !record.key || !passes_as_tombstone(*question.filter, filtered)) return {};
+      return keep(without_value(record), offset, question);
+    case Verdict::kUnparsable:
+      unparsable_.add(filtered);
+      if (question.unparsable == Unparsable::kDeadLetter) dead_letters_.push_back(record);
+      return question.unparsable == Unparsable::kKeep ? keep(record, offset, question) : Status{};
+    case Verdict::kUndecided:
+      break;
   }
-  if (verdict == Verdict::kUnparsable) {
-    if (question.unparsable == Unparsable::kKeep) verdict = Verdict::kKeep;
-    if (question.unparsable == Unparsable::kDeadLetter) dead_letters_.push_back(record);
+  return fail(Errc::kBusy, "the filter waits for a schema: " + scratch_.why_undecided().message);
+}
+
+Status RecordSelector::keep(wire::RecordView record, Offset offset, const Selection& question) {
+  if (question.saving.tail != nullptr) {
+    record = with_origin(record, offset, question);
+  } else if (question.removes_added_keys) {
+    record = without_added_key(record);
+  } else if (question.key_ids != nullptr) {
+    const auto id = question.key_ids->replacement_for(record, question.schemas);
+    if (!id) return fail(Errc::kBusy, "a key waits for its schema: " + id.error().message);
+    if (*id) record = with_key_id(record, **id);
   }
-  if (verdict != Verdict::kKeep) return verdict != Verdict::kUndecided;
-  kept_.push_back(question.saving.tail != nullptr
-                      ? with_origin(record, batch.base_offset() + record.offset_delta, question)
-                  : question.removes_added_keys ? without_added_key(record)
-                                                : record);
-  return true;
+  kept_.push_back(record);
+  return {};
+}
+
+bool RecordSelector::passes_as_tombstone(const Filter& filter, FilteredRecord filtered) {
+  wire::RecordView tombstone = *filtered.record;
+  tombstone.value.reset();
+  filtered.record = &tombstone;
+  return filter.may_concern(filtered, scratch_);
+}
+
+// Headers can tell as much as the value. Only the one that is needed to decode the key stays.
+wire::RecordView RecordSelector::without_value(wire::RecordView record) {
+  auto headers = wire::decode_headers(record).value_or(std::vector<wire::Header>());
+  std::erase_if(headers,
+                [](const wire::Header& one) { return one.key != schema::header_of(schema::Part::kKey); });
+  record.value.reset();
+  return rewrite(record, record.key, headers);
+}
+
+wire::RecordView RecordSelector::with_key_id(const wire::RecordView& record, int32_t id) {
+  std::vector<uint8_t> key;
+  schema::append_id(id, key);
+  const ByteView rest = key_without_id(record);
+  key.insert(key.end(), rest.begin(), rest.end());
+  return rewrite(record, key, wire::decode_headers(record).value_or(std::vector<wire::Header>()));
 }
 
 wire::RecordView RecordSelector::without_added_key(const wire::RecordView& record) {

@@ -17,6 +17,12 @@ Offset deleted_until(const wire::FetchResponse::PartitionData& answer) {
   return std::max<Offset>(std::min(load_be<int64_t>(bytes->data()), answer.log_start_offset), 0);
 }
 
+Offset deleted_from(const wire::FetchResponse::PartitionData& answer) {
+  const auto bytes = wire::find_own_tag(answer.unknown_tags, wire::kDeletedTag);
+  if (!bytes || bytes->size() < 2 * sizeof(Offset)) return 0;
+  return std::max<Offset>(load_be<int64_t>(bytes->data() + sizeof(Offset)), 0);
+}
+
 FollowerState::FollowerState(storage::Log& log, LeaderEpoch leader_epoch, Offset high_watermark)
     : log_(log),
       guard_(log),
@@ -130,6 +136,7 @@ FetchAction FollowerState::take(const wire::FetchResponse::PartitionData& answer
     const auto moved = log_.advance_start_offset(answer.log_start_offset, high_watermark_);
     if (!moved) return {Kind::kBackOff, -1, moved.error().message};
   }
+  (void)log_.note_deleted_from(deleted_from(answer));
   (void)log_.note_deleted(deleted_until_);  // if the disk is full, the next response tries it again
   return stored ? sync_action() : FetchAction{Kind::kBackOff, -1, stored.error().message};
 }

@@ -218,6 +218,7 @@ void Partition::sync_finished(const storage::SyncTicket& ticket, const Status& s
     synced_bytes_ = bytes_in_sync_;
     advance_high_watermark();
     answer_synced({});
+    if (kept_from_ < INT64_MAX) delete_what_waits();
   } else {
     if (!status) log_->sync_failed(ticket);
     fail_all(uncommitted_, ErrorCode::kKafkaStorageError);
@@ -248,6 +249,8 @@ void Partition::answer_synced(const Status& status) {
 ErrorCode Partition::delete_records_before(Offset offset) {
   if (offset == -1) offset = high_watermark_;
   if (offset < 0 || offset > high_watermark_) return ErrorCode::kOffsetOutOfRange;
+  if (offset > deleted_until() && log_->start_offset() > deleted_until())
+    (void)log_->note_deleted_from(log_->start_offset());
   asked_start_ = std::max(asked_start_, offset);
   const bool deleted = advance_log_start();
   check_invariants();
@@ -275,12 +278,13 @@ void Partition::note_deleted(Offset until) {
 }
 
 bool Partition::advance_log_start() {
-  const Offset start =
-      std::max(std::min(asked_start_, deletable_end()), std::min(expired_until_, retention_end()));
+  Offset start = std::max(std::min(asked_start_, deletable_end()), std::min(expired_until_, retention_end()));
+  const bool has_keeper = kept_from_ < INT64_MAX;  // it is notified, and starts the sync
+  if (has_keeper) start = log_->deletable_until(start);
   const auto moved = log_->advance_start_offset(start, high_watermark_);
   if (!moved) return false;
   if (*moved) note_deleted(deleted_until_);
-  if (*moved || asked_start_ > kept_from_) notify_progress();
+  if (*moved || (has_keeper && asked_start_ > log_->start_offset())) notify_progress();
   return true;
 }
 

@@ -2,6 +2,8 @@
 
 #include <unordered_map>
 
+#include "tributary/link/key_ids.h"
+
 namespace tributary::audit {
 namespace {
 
@@ -15,7 +17,7 @@ struct ServedKey {
 using ServedKeys = std::unordered_map<size_t, ServedKey>;  // by the key's hash; a collision hides a key
 
 size_t hash_of_key(const wire::RecordView& record) {
-  return std::hash<std::string_view>{}(as_text(*record.key));
+  return std::hash<std::string_view>{}(as_text(link::key_without_id(record)));
 }
 
 // Returns the source's offset of a record in the entry's batch, or -1 if it is not from the source.

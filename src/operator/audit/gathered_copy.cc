@@ -2,9 +2,12 @@
 // of positions: its own, and those of its ancestors, which count as far as they had the same records.
 #include <fmt/ranges.h>
 
+#include <numeric>
+
 #include "copy.h"
 #include "erased_keys.h"
 #include "tributary/link/gather_source.h"
+#include "tributary/link/placement.h"
 
 namespace tributary::audit {
 namespace {
@@ -27,6 +30,14 @@ std::vector<Range> as_ranges(const std::vector<link::OffsetSpan>& omitted) {
   return ranges;
 }
 
+// A table has one schema id for the keys of all its sources.
+bool has_same_key(const wire::RecordView& copy, const wire::RecordView& original,
+                  const SourcePosition& position) {
+  if (!copy.key || !original.key) return false;
+  if (position.omitted.key_partitions == 0) return as_text(*copy.key) == as_text(*original.key);
+  return as_text(link::key_without_id(copy)) == as_text(link::key_without_id(original));
+}
+
 class GatheredCopy final : public Copy {
  public:
   using Copy::Copy;
@@ -42,6 +53,7 @@ class GatheredCopy final : public Copy {
   struct Walk {
     Ledger& ledger;
     RecordReader source;
+    int32_t partition;  // here
     std::map<link::SourceKey, SourcePosition> before = {};
     std::vector<uint8_t> scratch = {};
     std::vector<wire::RecordView> records = {};  // of the present batch here
@@ -49,6 +61,7 @@ class GatheredCopy final : public Copy {
 
   std::optional<Offset> shared_with(const link::SourceKey& key) const;
   Result<Progress> find_progress() override;
+  void wait_for_all_readers(Progress& progress) const;
   Result<Range> check_offsets() override;
   Offset hint_for(Offset offset) const;
   Status check_missed(const Stream& stream);
@@ -66,6 +79,7 @@ class GatheredCopy final : public Copy {
   link::GatherFlow rules_;
   link::Filter::Scratch scratch_;
   std::vector<Stream> streams_;
+  std::set<std::tuple<link::SourceKey, Offset, Offset>> missed_;  // several partitions can read one source
   std::multiset<uint32_t> nameless_;
   link::Omissions omitted_at_head_;
 };
@@ -107,7 +121,24 @@ Result<Copy::Progress> GatheredCopy::find_progress() {
     }
   }
   progress.steps = progress.reached;
+  wait_for_all_readers(progress);
   return progress;
+}
+
+// If several partitions share the keys, the source is copied as far as the slowest one has read it.
+void GatheredCopy::wait_for_all_readers(Progress& progress) const {
+  std::vector<Offset> reached;
+  for (const Stream& stream : streams_) {
+    const auto readers = static_cast<size_t>(std::max(stream.last.omitted.key_partitions, 0));
+    const auto index = static_cast<size_t>(stream.log->id().second);
+    if (stream.shared == 0 || readers < 2 || readers > link::kMostReplayCopies || index >= readers) continue;
+    reached.resize(readers);
+    reached[index] = std::max(reached[index], stream.read().until);
+  }
+  if (reached.empty()) return;
+  progress.is_final &= std::ranges::min(reached) == progress.reached;
+  progress.reached = std::ranges::min(reached);
+  progress.steps = std::accumulate(reached.begin(), reached.end(), Offset{0});
 }
 
 // Returns an offset here near which the source's record may be.
@@ -142,6 +173,7 @@ Status GatheredCopy::check_missed(const Stream& stream) {
   const Range wanted{reach().from, route_.scope.until && stream.shared > 0 ? reach().until : INT64_MAX};
   for (const Range& range : missed) {
     for (const Range& part : without(range.within(wanted), as_ranges(stream.last.omitted.repeated))) {
+      if (!missed_.emplace(key, part.from, part.until).second) continue;
       route_.audit.findings.push_back({Kind::kMissing, Stage::kLink, subject, part,
                                        "the source deleted these records before the link could read them"});
       note_missed(part);
@@ -158,7 +190,8 @@ Status GatheredCopy::check_repeated(const Stream& stream) {
   const char* const unsure = "the link has read these offsets twice; --deep lists the duplicated records";
   for (const Stream& other : streams_) {
     const Range both = stream.read().within(other.read()).within(log_.span);
-    const bool may_overlap = other.log != stream.log || other.last.rewind != stream.last.rewind;
+    const bool may_overlap = other.log != stream.log ? stream.last.omitted.key_partitions == 0
+                                                     : other.last.rewind != stream.last.rewind;
     if (&other < &stream && may_overlap && !both.empty())
       report(Kind::kUnchecked, Stage::kLink, both, unsure);
   }
@@ -307,6 +340,8 @@ Status GatheredCopy::compare_part(const SourcePosition& position, int64_t first_
   auto run = position.kept.begin();
   TRIBUTARY_TRY(walk.source.for_each(read.within(walk.ledger.window()), [&](const Record& record) -> Status {
     walk.ledger.note(record.offset);
+    const int32_t readers = position.omitted.key_partitions;
+    if (readers > 1 && link::place_by_key(record.view, readers, id_.second) != walk.partition) return {};
     for (; run != position.kept.end() && run->first + run->count <= record.offset; ++run)
       first_delta += run->count;
     Debt debt = has_hole ? Debt::kAbsent : Debt::kNotKept;
@@ -314,8 +349,10 @@ Status GatheredCopy::compare_part(const SourcePosition& position, int64_t first_
       const int64_t delta = first_delta + record.offset - run->first;
       const auto copy = std::ranges::lower_bound(walk.records, delta, {}, &wire::RecordView::offset_delta);
       if (copy == walk.records.end() || copy->offset_delta != delta) return {};  // compacted
-      if (is_copy(*copy, record.view)) return walk.ledger.see(record.offset), Status{};
-      debt = Debt::kDiffers;
+      wire::RecordView original = record.view;
+      if (has_same_key(*copy, original, position)) original.key = copy->key;
+      if (is_copy(*copy, original)) return walk.ledger.see(record.offset), Status{};
+      debt = Debt::kDiffers;  // unless it is the tombstone for a value that the filter does not want
     } else if (cleanup_.is_compacted) {
       return {};
     }
@@ -334,7 +371,7 @@ Status GatheredCopy::walk_through(GatheredLog& log, Offset from, Ledger& ledger)
   const bool is_rewound =
       std::ranges::any_of(streams_, [](const Stream& one) { return one.last.rewind != 0; });
   const bool may_end_early = !is_rewound && ledger.window().until < log_.stable;
-  Walk walk{ledger, read_source()};
+  Walk walk{ledger, read_source(), log.id().second};
   PositionReader reader = log.read(from);
   for (Offset log_start = 0;;) {
     TRIBUTARY_ASSIGN(const auto entry, reader.next());

@@ -71,7 +71,7 @@ void GatherRun::sync() {
 }
 
 void GatherRun::retain() {
-  sync();  // a power cut must not take what stands for deleted records
+  if (random_.one_in(2)) sync();
   observe();
   const Offset before = partition_->log().start_offset();
   if (random_.one_in(4)) {

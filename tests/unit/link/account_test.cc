@@ -84,6 +84,7 @@ class PlannedAccounts : public testing::Test {
   void add_topic(const std::string& name, uint8_t id, Offset start) {
     source_.topics[name] = {test_id(id), {{NodeId{11}, LeaderEpoch{0}}}, {}};
     source_.topics[name].starts = {start};
+    source_.topics[name].configs.emplace();
   }
   Plan plan_once() {
     const auto image = here_.image();

@@ -157,6 +157,26 @@ TEST_F(GatherPositionTest, NothingKept_IsWrittenDownNowAndThen) {
 
 // ---- what takes positions away
 
+void sync_if_due(replica::Partition& partition, TimestampMs now) {
+  if (auto ticket = partition.begin_sync(now)) partition.sync_finished(*ticket, ticket->run());
+}
+
+TEST_F(GatherPositionTest, Retention_WaitsForTheSyncOfThePositions_ButNotForTheirTimestamps) {
+  storage::LogConfig config;
+  config.retention_ms = 3'600'000;
+  start(config);
+  Source source;
+  source.append(batch_of("a b"));
+  catch_up(source, add());
+  pass(1'900'000);
+  pass(1'900'000);
+  ASSERT_TRUE(log().apply_retention(now_, partition_->deletable_end()));
+  EXPECT_EQ(log().start_offset(), 0);
+  sync_if_due(*partition_, now_);
+  ASSERT_TRUE(log().apply_retention(now_, partition_->deletable_end()));
+  EXPECT_GT(log().start_offset(), 2);
+}
+
 TEST_F(GatherPositionTest, DeletedRecords_LeaveThePositions) {
   Source source;
   source.append(batch_of("a b"));
@@ -164,6 +184,8 @@ TEST_F(GatherPositionTest, DeletedRecords_LeaveThePositions) {
   EXPECT_EQ(partition_->delete_records_before(-1), wire::ErrorCode::kNone);
   EXPECT_TRUE(flush_asked_);
   flush();
+  EXPECT_EQ(log().start_offset(), 0) << "a power failure could take the new positions";
+  sync_if_due(*partition_, now_);
   EXPECT_THAT(shown(), ElementsAre("[bids:2]"));
   lead();
   EXPECT_EQ(add().next(), 2);
@@ -186,6 +208,7 @@ TEST_F(GatherPositionTest, DeletedRecords_LeaveTheFirstPositionsUntilOthersAreCo
   ASSERT_EQ(partition_->on_follower_fetch({kSecond, 20, first + 1, 0, 0}), wire::ErrorCode::kNone);
   ASSERT_EQ(partition_->high_watermark(), first + 1);
   EXPECT_EQ(partition_->delete_records_before(-1), wire::ErrorCode::kNone);
+  sync_if_due(*partition_, now_);
   EXPECT_EQ(log().start_offset(), first);
 }
 
@@ -200,6 +223,7 @@ TEST_F(GatherPositionTest, RetentionByTime_LeavesThePositions) {
   for (int hours = 0; hours < 20; ++hours) {
     pass(3'500'000);
     if (hours % 5 == 0) put_by_client({.timestamp = now_});
+    sync_if_due(*partition_, now_);
     ASSERT_TRUE(log().apply_retention(now_, partition_->deletable_end()));
     EXPECT_GT(log().end_offset(), log().start_offset());
     lead();
@@ -219,6 +243,7 @@ TEST_F(GatherPositionTest, RetentionBySize_LeavesThePositions) {
   catch_up(source, add());
   for (int i = 0; i < 500; ++i) {
     put_by_client({.value_size = 500});
+    sync_if_due(*partition_, now_);
     ASSERT_TRUE(log().apply_retention(now_, partition_->deletable_end()));
   }
   EXPECT_GT(log().start_offset(), 300);

@@ -141,6 +141,7 @@ TEST_F(GatherTest, ValuesThatAreNoJson_GoWhereTheFlowSays) {
   Source source;
   source.append(batch_of("a ?x B"));
   FlowDefinition flow = capitals();
+  flow.unparsable = Unparsable::kDrop;
   catch_up(source, add("dropped", flow));
   flow.unparsable = Unparsable::kKeep;
   catch_up(source, add("kept", flow));

@@ -22,6 +22,8 @@ inline constexpr std::string_view kSwapSuffix = ".swap";
 
 inline constexpr std::string_view kEpochsFile = "leader-epoch-checkpoint";
 inline constexpr std::string_view kDeletedFile = "deleted-records-checkpoint";
+inline constexpr std::string_view kDeletedFromFile = "deleted-from-checkpoint";
+inline constexpr std::string_view kPositionsFile = "link-positions-checkpoint";
 inline constexpr std::string_view kUnarchivedRemovalsFile = "unarchived-tombstones-checkpoint";
 inline constexpr std::string_view kPartitionMetadataFile = "partition.metadata";
 

@@ -94,6 +94,7 @@ Status FutureLog::copy_rest(const Log& live) {
   }
   TRIBUTARY_TRY(log_->advance_start_offset(live.start_offset(), live.end_offset()));
   TRIBUTARY_TRY(log_->note_deleted(live.deleted_until()));
+  TRIBUTARY_TRY(log_->note_deleted_from(live.deleted_from()));
   return log_->close();
 }
 

@@ -178,6 +178,13 @@ Status Log::note_deleted(Offset until) {
   TRIBUTARY_TRY(impl_->check_open());
   return impl_->set_deleted_until(std::max(impl_->deleted_until, std::min(until, impl_->start_offset)));
 }
+Offset Log::deleted_from() const { return impl_->deleted_from; }
+Status Log::note_deleted_from(Offset offset) {
+  TRIBUTARY_TRY(impl_->check_open());
+  return impl_->set_deleted_from(std::max(impl_->deleted_from, offset));
+}
+Offset Log::positions_end() const { return impl_->positions.end; }
+Offset Log::deletable_until(Offset wanted) { return impl_->deletable_until(wanted); }
 const RemovedTombstones& Log::removed_tombstones() const { return impl_->removed_tombstones; }
 void Log::note_removed_tombstones(Offset below) { impl_->note_removed_tombstones(below); }
 Offset Log::unarchived_removals_below() const { return impl_->unarchived_removals_below; }

@@ -37,6 +37,12 @@ Status Log::Impl::set_deleted_until(Offset until) {
   return {};
 }
 
+Status Log::Impl::set_deleted_from(Offset offset) {
+  if (offset == deleted_from) return {};
+  deleted_from = offset;  // also on a full disk, where records are most likely to be deleted
+  return store_offset(kDeletedFromFile, offset);
+}
+
 Status Log::Impl::note_unarchived_removals(Offset below) {
   if (below <= unarchived_removals_below) return {};
   TRIBUTARY_TRY(store_offset(kUnarchivedRemovalsFile, below));
@@ -48,6 +54,12 @@ Status Log::Impl::note_unarchived_removals(Offset below) {
 // tombstone above its checkpoint.
 Status Log::Impl::read_deletions(Offset cleaned_below) {
   TRIBUTARY_ASSIGN(deleted_until, read_stored_offset(fs, join_path(*directory, kDeletedFile), 0));
+  if (deleted_until > 0) {
+    TRIBUTARY_ASSIGN(deleted_from,
+                     read_stored_offset(fs, join_path(*directory, kDeletedFromFile), deleted_until));
+  }
+  TRIBUTARY_ASSIGN(positions.is_noted, read_stored_offset(fs, join_path(*directory, kPositionsFile), 1));
+  if (positions.is_noted) positions.end = INT64_MAX;
   TRIBUTARY_ASSIGN(unarchived_removals_below,
                    read_stored_offset(fs, join_path(*directory, kUnarchivedRemovalsFile), cleaned_below));
   return {};
@@ -56,6 +68,7 @@ Status Log::Impl::read_deletions(Offset cleaned_below) {
 // Other records will get the offsets that were cut. If the disk is full, this lasts until the process ends.
 void Log::Impl::forget_deletions_above_start() {
   if (deleted_until > start_offset && !set_deleted_until(start_offset)) deleted_until = start_offset;
+  if (deleted_from > end_offset) (void)set_deleted_from(start_offset);
 }
 
 }  // namespace tributary::storage

@@ -132,6 +132,13 @@ struct Log::Impl {
   Status store_offset(std::string_view file, Offset offset);
   Status read_deletions(Offset cleaned_below);
   void forget_deletions_above_start();
+  Status set_deleted_from(Offset offset);
+
+  // log_positions.cc
+  void note_positions(size_t first, size_t count);  // in these staged batches
+  bool would_delay_retention(const StagedBatch& next) const;
+  Offset deletable_until(Offset wanted);
+  void forget_positions_above_end();
 
   // log_sync.cc
   void note_directory_change();
@@ -166,6 +173,7 @@ struct Log::Impl {
 
   Offset start_offset = 0;
   Offset deleted_until = 0;  // not above start_offset
+  Offset deleted_from = 0;
   Offset end_offset = 0;
   std::shared_ptr<const SegmentList> sealed = std::make_shared<const SegmentList>();
   std::unique_ptr<ActiveSegment> active;
@@ -174,6 +182,16 @@ struct Log::Impl {
   std::vector<Offset> snapshots;  // ascending
   Offset copied_end = 0;
   bool keeps_newest = false;
+
+  // The positions of links. Both ends can be too high, because the log is not read when it is opened.
+  struct Positions {
+    bool is_noted = false;  // in kPositionsFile
+    Offset end = 0;
+    Offset end_of_others = INT64_MAX;  // batches
+    // The last batch that names all sources: the written one, that of the running sync, and the synced one.
+    Offset written = -1, syncing = -1, synced = -1;
+    bool hold_up_deletion = false;
+  } positions;
 
   std::vector<StagedBatch> staged;
   std::vector<ProducerState::Undo> undo;            // of the staged batches that have producers, in order

@@ -35,6 +35,7 @@ Result<std::unique_ptr<Log::Impl>> LogLoader::load() {
     TRIBUTARY_TRY(
         log_->advance_start_offset(std::min(log_->deleted_until, log_->end_offset), log_->end_offset));
   log_->forget_deletions_above_start();
+  log_->forget_positions_above_end();
   // Not earlier: until a loss is noted, only the old epochs show that the first segments are missing.
   if (!is_new_ && !options_.clean_shutdown) TRIBUTARY_TRY(log_->save_epochs());
   return std::move(log_);

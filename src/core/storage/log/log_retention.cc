@@ -44,6 +44,7 @@ Result<bool> Log::Impl::advance_start_offset(Offset offset, Offset high_watermar
                 fmt::format("offset {} is above the high watermark {}", offset, high_watermark));
   }
   if (offset <= start_offset) return false;
+  deletable_until(offset);  // a follower cannot wait, but it syncs the positions now
   start_offset = offset;
   epochs.truncate_from_start(offset);
   return true;
@@ -84,7 +85,11 @@ Result<SegmentRemoval> Log::Impl::apply_retention(TimestampMs now, Offset high_w
   check_invariants();
   for (const auto& segment : in_use) segment->release_files();
   in_use.clear();
-  const size_t count = count_expired(now, std::min(high_watermark, deletable_end));
+  size_t count = count_expired(now, std::min(high_watermark, deletable_end));
+  const Offset until = count < sealed->size()    ? (*sealed)[count]->base
+                       : count == sealed->size() ? active->base
+                                                 : end_offset;
+  if (const Offset safe = deletable_until(until); safe < until) count = count_expired(now, safe);
   if (count > sealed->size()) {
     TRIBUTARY_TRY(repair_tail());
     const std::shared_ptr<File> last = active->log;

@@ -75,6 +75,7 @@ std::optional<SyncTicket> Log::Impl::begin_sync() {
   const size_t growing = files.size();
   files.insert(files.end(), unsynced.begin(), unsynced.end());
   directory_pending.reset();
+  positions.syncing = positions.written;
   return SyncTicket(std::move(files), growing, end_offset, directory, generation);
 }
 
@@ -83,6 +84,8 @@ Status Log::Impl::sync_done(const SyncTicket& ticket) {
   TRIBUTARY_ASSERT(ticket.up_to() <= end_offset);
   recovery_point = std::max(recovery_point, ticket.up_to());
   tail_settled = true;
+  if (positions.syncing < recovery_point) positions.synced = positions.syncing;
+  positions.hold_up_deletion = false;
   // Keep files that were written to and closed during the sync: their last batches are not on the disk yet.
   std::erase_if(unsynced, [&](const auto& file) { return ticket.settles(file); });
   if (unsynced.empty()) unsynced.shrink_to_fit();
@@ -101,13 +104,14 @@ std::optional<Writeback> Log::Impl::begin_writeback() {
 bool Log::Impl::sync_due(TimestampMs now) {
   last_now = std::max(last_now, now);
   if (closed || in_doubt || cut_expected || recovery_point >= end_offset) return false;
-  return recovery_point < active->base || end_offset - recovery_point >= config.flush_messages ||
+  return recovery_point < active->base || positions.hold_up_deletion ||
+         end_offset - recovery_point >= config.flush_messages ||
          (config.flush_ms < INT64_MAX && now - unsynced_since >= config.flush_ms);
 }
 
 bool Log::Impl::awaits_sync() const {
   if (closed || in_doubt || recovery_point >= end_offset) return false;
-  return !tail_settled || recovery_point < active->base ||
+  return !tail_settled || recovery_point < active->base || positions.hold_up_deletion ||
          end_offset - recovery_point >= config.flush_messages || config.flush_ms < INT64_MAX;
 }
 

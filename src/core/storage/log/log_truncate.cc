@@ -224,6 +224,7 @@ Status Log::Impl::cut_ended(const Status& outcome) {
   start_offset = std::min(start_offset, end_offset);
   if (!outcome) return give_up("a truncation", outcome.error());
   forget_deletions_above_start();
+  forget_positions_above_end();
   forget_gap_from(start_offset == end_offset ? 0 : end_offset);
   check_invariants();
   producers.check_invariants();

@@ -101,8 +101,9 @@ Status Log::Impl::repair_tail() {
 }
 
 bool Log::Impl::must_roll_before(const StagedBatch& next) const {
-  return active->should_roll(
-      config, {next.bytes.size(), next.header.last_offset, next.header.max_timestamp, next.now});
+  return would_delay_retention(next) ||
+         active->should_roll(
+             config, {next.bytes.size(), next.header.last_offset, next.header.max_timestamp, next.now});
 }
 
 Status Log::Impl::write_group(size_t first, size_t count) {
@@ -112,6 +113,7 @@ Status Log::Impl::write_group(size_t first, size_t count) {
   if (status) status = write_records(first, count);
   if (status) {
     commit_group(first, count);
+    note_positions(first, count);
   } else if (epochs_before) {
     epochs = std::move(*epochs_before);
     epochs.changed();  // it may have been saved

@@ -168,7 +168,7 @@ void add_link_commands(CLI::App& program, Session& session) {
       ->excludes(time);
   add_link_dry_run(again, rewind.dry_run);
   CLI::App& waive = *link.add_subcommand(
-      "waive", "Stop waiting for a lost source cluster, or for topics that the source has deleted");
+      "waive", "Accept a lost source cluster, deleted source topics, or skipped checks for a rollback");
   LinkNameOptions& waived = bind(waive, session, link_waive, print_link_changes<LinkNameOptions>);
   add_name(waive, waived.name);
   add_link_dry_run(waive, waived.dry_run);

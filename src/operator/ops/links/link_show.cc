@@ -129,8 +129,10 @@ Result<LinkStatus> link_describe(Session& session, const LinkDescribeOptions& op
   if (unreached) session.report.end_early(*unreached);
   TRIBUTARY_TRY(add_audits(session, {&link, 1}));
   if (const std::string text = link.unparsable_text(); !text.empty())
-    session.report.footnote(
-        text + ". Such records are dropped, unless the flow's 'unparsable' setting specifies otherwise");
+    session.report.footnote(text + (link.is_replay
+                                        ? ". A replay does not copy such records"
+                                        : ". Such records are in the topic TARGET.unparsable, unless the "
+                                          "flow's 'unparsable' setting specifies otherwise"));
   return link;
 }
 

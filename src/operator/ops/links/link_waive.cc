@@ -23,6 +23,15 @@ std::vector<std::string> cover_accounts(const link::LinkAccounts& accounts, link
       }
     }
   }
+  for (const auto& [name, partitions] : accounts.gaps) {
+    for (const auto& [partition, gaps] : partitions) {
+      waiver.time_ms = std::max(waiver.time_ms, gaps.unchecked.time_ms);
+      if (gaps.unchecked.time_ms > 0 && !accounts.waiver.covers(gaps.unchecked.time_ms))
+        accepted.push_back(
+            fmt::format("{} may lack records of {}-{} below offset {}, if the source was rolled back",
+                        name.into, name.topic, partition, gaps.unchecked.offset));
+    }
+  }
   return accepted;
 }
 

@@ -166,8 +166,8 @@ void note_trimmed_records(Session& session, const std::vector<PlannedTrim>& trim
   note_unread_records(session, doomed);
   if (std::ranges::any_of(trims, [](const PlannedTrim& trim) { return trim.asked > 0; }))
     session.report.footnote(
-        "if other clusters mirror this topic, their mirrors would delete these records too, even if they "
-        "have a longer retention");
+        "if other clusters mirror this topic, their mirrors would delete these records too, unless they "
+        "also have older records that have expired here");
 }
 
 std::vector<TrimmedPartition> trim_partitions(Session& session, const std::vector<PlannedTrim>& trims) {

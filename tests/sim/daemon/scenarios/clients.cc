@@ -216,6 +216,27 @@ ErrorCode Line::fetch(std::string_view topic, Offset offset) {
   return ask<wire::FetchResponse>(request, 4).responses.at(0).partitions.at(0).error_code;
 }
 
+Words Line::read_naively(std::string_view topic, int32_t max_bytes) {
+  wire::FetchRequest request;
+  request.topics.emplace_back().topic = topic;
+  auto& asked = request.topics[0].partitions.emplace_back();
+  request.max_bytes = asked.partition_max_bytes = max_bytes;
+  Words values;
+  for (std::vector<uint8_t> inflated;;) {
+    const auto answer = ask<wire::FetchResponse>(request, 10).responses.at(0).partitions.at(0);
+    if (asked.fetch_offset == answer.high_watermark) return values;
+    EXPECT(answer.error_code == ErrorCode::kNone && !answer.records->empty());
+    for (ByteView rest = *answer.records; !rest.empty();) {
+      const auto batch = wire::BatchView::parse(rest);
+      EXPECT(batch && batch->crc_matches());
+      wire::RecordIterator records(*wire::plain_records(*batch, inflated, SIZE_MAX), batch->record_count());
+      while (const auto record = records.next()) values.emplace_back(as_text(*record->value));
+      asked.fetch_offset = batch->next_offset();
+      rest = rest.subspan(batch->size());
+    }
+  }
+}
+
 Offset Line::look_up(std::string_view topic, TimestampMs time) {
   wire::ListOffsetsRequest request;
   request.replica_id = -1;

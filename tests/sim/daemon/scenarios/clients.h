@@ -64,6 +64,8 @@ class Line {
   void greet();  // then a shard has the connection
   // Both in partition 0, and in old versions.
   ErrorCode fetch(std::string_view topic, Offset offset);
+  // Takes each record of each batch for a message, as some clients do. Reads up to the end of the log.
+  Words read_naively(std::string_view topic, int32_t max_bytes = 1 << 20);
   Offset look_up(std::string_view topic, TimestampMs time);
 
   void send(std::string_view bytes);

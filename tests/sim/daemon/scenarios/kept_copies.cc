@@ -215,6 +215,36 @@ void erasure_outlasts_a_restart(Site& site) {
   platform.centre.expect_records("eu.orders", Range{50, 100});
 }
 
+// The trim is made while the link is away, and another leader reports it.
+void trim_spares_what_only_the_mirror_has(Site& site) {
+  Month platform(site);
+  platform.begin();
+  platform.outlive_the_region();
+  platform.eu.produce("orders", Range{100, 110});
+  platform.centre.expect_records("eu.orders", Range{0, 110});
+  platform.centre.tool("link pause eu");
+  platform.eu.tool("topic trim-prefix orders -o 105 --no-confirm");
+  site.kill({platform.eu.partition("orders").leader});
+  platform.centre.tool("link resume eu");
+  EVENTUALLY(has(platform.centre.tool("link describe eu"), "topic trim-prefix eu.orders -p 0 -o 105"));
+  EXPECT(platform.centre.partition("eu.orders").start == 0);
+  platform.centre.tool("topic trim-prefix eu.orders -p 0 -o 105 --no-confirm");
+  EVENTUALLY(!has(platform.centre.tool("link describe eu"), "trim-prefix"));
+}
+
+void table_with_several_partitions_is_verified(Site& site) {
+  Month platform(site);
+  platform.cluster("eu")["topics"]["profiles"] = {{"partitions", 2}, {"config", kCompacted}};
+  platform.cluster("central")["topics"]["profiles"] = {{"partitions", 3}};
+  platform.link()["flows"].push_back(
+      {{"name", "profiles"}, {"topics", "profiles"}, {"mode", "gather"}, {"filter", R"(json("") == 1)"}});
+  platform.begin();
+  for (int user = 0; user < 10; ++user)
+    platform.put("profiles", fmt::format("user{0} 1\nuser{0} {1}\n", user, user % 2));
+  EVENTUALLY(platform.has_key(platform.centre, "profiles", "user9"));
+  EXPECT(says(platform.run("verify", "--deep"), 0) && says(platform.run("verify"), 0));
+}
+
 void erasure_ends_inside_an_uncopied_batch(Site& site) {
   Month platform(site);
   platform.mirror_flow()["lost"] = "gap";
@@ -278,16 +308,16 @@ void compacted_topic_is_left_out_of_the_archive(Site& site) {
   EXPECT(says(eu.attempt("restore profiles --into again --wait"), 1, {"deleted keys may reappear"}));
 }
 
-const Subject kSubject("kept-copies",
-                       {SCENARIO(region_frees_its_disks), SCENARIO(size_limit_of_the_region),
-                        SCENARIO(mirror_without_own_retention_follows),
-                        SCENARIO(retention_of_an_operator_stays), SCENARIO(shorter_retention_is_announced),
-                        SCENARIO(flow_stops_reading_the_archive),
-                        SCENARIO(one_partition_has_too_few_replicas), SCENARIO(source_becomes_compacted),
-                        SCENARIO(deleted_mirror_waits_for_its_restore),
-                        SCENARIO(compacted_mirror_keeps_the_last_copy), SCENARIO(erasure_outlasts_a_restart),
-                        SCENARIO(erasure_ends_inside_an_uncopied_batch), SCENARIO(tombstones_pass_a_filter),
-                        SCENARIO(compacted_topic_is_left_out_of_the_archive)});
+const Subject kSubject(
+    "kept-copies",
+    {SCENARIO(region_frees_its_disks), SCENARIO(size_limit_of_the_region),
+     SCENARIO(mirror_without_own_retention_follows), SCENARIO(retention_of_an_operator_stays),
+     SCENARIO(shorter_retention_is_announced), SCENARIO(flow_stops_reading_the_archive),
+     SCENARIO(one_partition_has_too_few_replicas), SCENARIO(source_becomes_compacted),
+     SCENARIO(deleted_mirror_waits_for_its_restore), SCENARIO(compacted_mirror_keeps_the_last_copy),
+     SCENARIO(erasure_outlasts_a_restart), SCENARIO(trim_spares_what_only_the_mirror_has),
+     SCENARIO(table_with_several_partitions_is_verified), SCENARIO(erasure_ends_inside_an_uncopied_batch),
+     SCENARIO(tombstones_pass_a_filter), SCENARIO(compacted_topic_is_left_out_of_the_archive)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::kept_copies
