@@ -442,6 +442,7 @@ paths:
         - {name: to, in: query, schema: {$ref: '#/components/schemas/Selection/properties/to'}}
         - {name: filter, in: query, schema: {$ref: '#/components/schemas/Selection/properties/filter'}}
         - {name: read_committed, in: query, schema: {$ref: '#/components/schemas/Selection/properties/read_committed'}}
+        - {name: include_deleted, in: query, schema: {$ref: '#/components/schemas/Selection/properties/include_deleted'}}
         - {name: cursor, in: query, schema: {$ref: '#/components/schemas/Selection/properties/cursor'}}
         - {name: mode, in: query, schema: {$ref: '#/components/schemas/Search/properties/mode'}}
         - {name: tail, in: query, schema: {$ref: '#/components/schemas/Search/properties/tail'}}
@@ -1044,6 +1045,8 @@ paths:
                 filter: {type: string}
                 partitions: {type: array, items: {type: integer}}
                 keep_timestamps: {type: boolean}
+                include_deleted: {type: boolean, description: Also copy archived records that were trimmed or compacted from the topic.}
+                create: {type: boolean, description: Create the target topic even if its name looks like a misspelling of another topic.}
                 partition_by: {type: string, enum: [headers, source, key], description: 'By default, the first rule that applies is used.'}
                 partitioner: {type: string, enum: [murmur2, crc32], description: The default is the hash function that matches the target topic's records.}
       responses:
@@ -1101,6 +1104,7 @@ paths:
                 into: {type: string}
                 cluster: {type: string, description: The ID of the cluster that archived the topics.}
                 topic_id: {type: string}
+                include_deleted: {type: boolean, description: 'Also restore trimmed records and the values of deleted keys, and with `all` deleted topics.'}
                 from: {$ref: '#/components/schemas/Time'}
                 to: {$ref: '#/components/schemas/Time'}
                 configs: {type: array, items: {type: string}}
@@ -1761,6 +1765,7 @@ components:
         to: {$ref: '#/components/schemas/Time'}
         filter: {type: string, description: See guides/console.md#search.}
         read_committed: {type: boolean, default: true}
+        include_deleted: {type: boolean, description: 'With `from`, also read archived records that were trimmed or compacted from the topic.'}
         cursor: {type: string, description: The cursor from the previous response. All other options must be unchanged.}
     Search:
       allOf: [{$ref: '#/components/schemas/Selection'}]
@@ -1903,11 +1908,12 @@ components:
         bytes: {type: integer}
     Timeline:
       type: object
-      required: [topic, exists, is_archived, now, from_time, to_time, archived_bytes, hourly_files_until, buckets, partitions_total, partitions]
+      required: [topic, exists, is_archived, deleted_topic_id, now, from_time, to_time, archived_bytes, hourly_files_until, buckets, partitions_total, partitions]
       properties:
         topic: {type: string}
         exists: {type: boolean, description: 'If false, the topic exists only in the archive.'}
         is_archived: {type: boolean}
+        deleted_topic_id: {type: [string, 'null'], description: The ID of a recently deleted topic of the same name that the archive has.}
         now: {type: integer}
         from_time: {type: [integer, 'null']}
         to_time: {type: [integer, 'null']}

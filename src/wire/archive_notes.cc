@@ -30,7 +30,12 @@ std::vector<uint8_t> encode_archive_notes(const ArchiveNotes& notes) {
   add(static_cast<int32_t>(notes.in_doubt.size()));
   for (const Offset first : notes.in_doubt) add(first);
   add(notes.unended);
-  if (notes.last_commit_ms != 0) add(notes.last_commit_ms);
+  const bool has_more = notes.trimmed_until != 0 || notes.untimed != 0;
+  if (has_more || notes.last_commit_ms != 0) add(notes.last_commit_ms);
+  if (has_more) {
+    add(notes.trimmed_until);
+    add(notes.untimed);
+  }
   return bytes;
 }
 
@@ -50,6 +55,10 @@ std::optional<ArchiveNotes> decode_archive_notes(ByteView bytes) {
   for (Offset& first : notes.in_doubt) first = in.read_int64();
   notes.unended = in.read_int64();
   if (in.ok() && in.remaining() >= sizeof(TimestampMs)) notes.last_commit_ms = in.read_int64();
+  if (in.ok() && in.remaining() >= 2 * sizeof(int64_t)) {
+    notes.trimmed_until = in.read_int64();
+    notes.untimed = in.read_int64();
+  }
   return in.ok() ? std::optional(std::move(notes)) : std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "tributary/archive/heritage.h"
+#include "tributary/archive/removals.h"
 
 namespace tributary::archive {
 
@@ -15,6 +16,7 @@ class OldLog {
     uint64_t bytes = 0;
     int64_t retention_bytes = -1;  // for the log and the archive together; -1: no limit
     Epochs epochs = {};
+    std::vector<RaisedRetention> raises = {};  // that the store may not know yet
   };
   // `stored` is the listing from offset 0 on.
   OldLog(const SegmentListing& stored, const LocalLog& log, const Heritage& heritage = {});
@@ -24,6 +26,8 @@ class OldLog {
   const std::vector<OffsetRange>& gaps() const { return gaps_; }
   // The store says that remote.storage.enable is off, so consumers get no old records.
   bool is_tiering_off() const { return tiered_from_ == INT64_MAX; }
+  Offset tiered_from() const { return tiered_from_; }
+  Offset trimmed_until() const { return trimmed_until_; }  // as in Timeline
 
   // Both return end() if there is nothing to read. If the first records are missing, they return the start of
   // that gap, so that readers come to it.
@@ -44,11 +48,14 @@ class OldLog {
 
  private:
   Offset first_since(TimestampMs since) const;
+  Offset first_kept(const RaisedRetention& moment, const Retention& retention) const;
   const OffsetRange* find_gap(Offset offset) const;
 
   Timeline timeline_;
   Offset end_;
-  Offset tiered_from_ = 0;   // consumers could no longer read earlier records when tiering was turned on
+  // Consumers could no longer read earlier records when tiering was turned on, or the retention was raised.
+  Offset tiered_from_ = 0;
+  Offset trimmed_until_ = 0;
   Offset within_bytes_ = 0;  // the records from here on fit into retention.bytes
   std::vector<OffsetRange> gaps_;
   std::set<OffsetRange> accepted_;

@@ -60,6 +60,9 @@ class PartitionUpload {
   void flush();
   // The records below `offset` were deleted on purpose, and need no upload.
   void skip_until(Offset offset);
+  // The owner has deleted the records below `offset`, or the log's settings have changed. See removals.h.
+  void on_trimmed(Offset offset);
+  void on_config();
   // The first record that waited when next() had this value has this timestamp.
   void on_oldest_timestamp(std::optional<Offset> next, TimestampMs timestamp);
   // The store lacks these offsets. Uploads again those that the log still has, and returns the others.
@@ -93,7 +96,10 @@ class PartitionUpload {
   Offset retention_hold() const { return options_.is_tiered ? INT64_MAX : deletable_end(true); }
   // Records could be uploaded, but a whole interval has passed without progress.
   bool is_stalled() const { return is_stalled_ && has_stable_records(); }
-  bool has_work_below_next() const { return !repairs_.empty() || !absent_.empty() || has_unmarked_loss_; }
+  bool has_work_below_next() const {
+    return !repairs_.empty() || !absent_.empty() || has_unmarked_loss_ || removals_.has_pending();
+  }
+  const RemovalWatch& removals() const { return removals_; }
   bool is_idle() const { return next_ == host_.log().end_offset() && !has_work_below_next(); }
   bool has_start_mark() const { return has_start_mark_; }  // see Absence
   bool has_tiering_mark() const { return has_tiering_mark_; }
@@ -119,6 +125,7 @@ class PartitionUpload {
     bool is_repair = false;
     LeaderEpoch epoch = kNoLeaderEpoch;
     std::vector<OffsetRange> absent;
+    Removals removals;
   };
 
   Offset last_stable_offset() const { return host_.log().last_stable_offset(host_.high_watermark()); }
@@ -156,6 +163,7 @@ class PartitionUpload {
   Checkpoint log_end_;  // taken anew whenever next_ reaches it
   Checkpoint due_;      // the records below it are uploaded without a pause
   RunningUpload running_;
+  RemovalWatch removals_;
 
   LeaderEpoch marked_epoch_ = kNoLeaderEpoch;  // the store has the TermMarks of this one
   bool has_start_mark_ = false, has_tiering_mark_ = false;

@@ -109,6 +109,7 @@ struct SegmentListing {
   std::optional<LogEnd> last_end = {};    // see mark_end()
   std::optional<Offset> diverged = {};    // see mark_diverged()
   bool had_gap = false;                   // see mark_gap()
+  std::set<Deletion> trims = {};          // see mark_trimmed()
   std::map<Offset, bool> compacted = {};  // see mark_compacted(); true: it is accepted
   std::set<OffsetRange> lost = {};        // see mark_lost()
 
@@ -130,6 +131,11 @@ Result<std::optional<SegmentObject>> last_segment(ObjectStore& store, const Part
 // Hides records from consumers. The objects stay; deleted-UNTIL-EPOCH or deleted-UNTIL is beside them.
 Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset until,
                     LeaderEpoch epoch = kNewestEpoch);
+
+// Records that the owner has deleted these records from the topic. Restores and replays leave them out,
+// unless they are asked for. The mark is trimmed-UNTIL-EPOCH.
+Status mark_trimmed(ObjectStore& store, const PartitionAddress& address, const Deletion& trim);
+Status remove_trim_mark(ObjectStore& store, const PartitionAddress& address, const Deletion& trim);
 
 // Stores an Absence. The mark is absent-FROM-UNTIL-EPOCH, or absent-FROM-UNTIL.
 Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,

@@ -10,9 +10,13 @@
 
 namespace tributary::archive {
 
-// From the first record with a timestamp of at least `from`, up to the last one below `until`.
+// From the first record with a timestamp of at least `from`, up to the last one below `until`. A record
+// without a timestamp was written between the upload of its object and that of the one before.
 struct TimeSpan {
   TimestampMs from = 0, until = INT64_MAX;
+  bool includes_deleted = false;  // see Timeline::trimmed_until()
+
+  bool is_limited() const { return from > 0 || until < INT64_MAX; }
   bool operator==(const TimeSpan&) const = default;
 };
 
@@ -39,10 +43,15 @@ class SpanReader {
   // Returns whole, checked batches from `offset` or the span's beginning on, whichever is later, and none at
   // the end of the span. Skips gaps. Calls locate() if necessary.
   Result<std::vector<uint8_t>> read(Offset offset);
+  // The same for the batches after the span. Only after locate().
+  Result<std::vector<uint8_t>> read_after(Offset offset) {
+    return read_range(std::max(offset, end_), timeline_.end());
+  }
 
   // The following are known after locate(). The first batch can have deleted records before begin().
   Offset begin() const { return begin_; }
   Offset end() const { return end_; }
+  int64_t trimmed() const { return trimmed_; }  // archived offsets that are left out because they are deleted
   const Timeline& timeline() const { return timeline_; }  // also outside of the span
   // The span reaches the end of the archive, and no leader has marked where the log ended. If the topic is
   // deleted, its last records may be missing.
@@ -58,6 +67,8 @@ class SpanReader {
   Status check_sizes() const;
 
  private:
+  Result<std::vector<uint8_t>> read_range(Offset from, Offset until);
+  void leave_out_deleted(const SegmentListing& stored);
   Status find_begin();
   Status find_end();
   Status keep_retained();
@@ -72,6 +83,8 @@ class SpanReader {
   bool is_located_ = false, has_open_end_ = false;
   Timeline timeline_;
   Offset begin_ = 0, end_ = 0;
+  Offset log_start_ = 0;  // earlier records are left out, unless they are needed
+  int64_t trimmed_ = 0;
   std::vector<OffsetRange> gaps_;
 };
 

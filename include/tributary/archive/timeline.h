@@ -31,6 +31,8 @@ class Timeline {
   LeaderEpoch leader() const { return std::max(leader_, last_epoch_); }
   // Consumers must not read earlier records.
   Offset deleted_until() const { return deleted_until_; }
+  // The owner has deleted the earlier records, so only a reader that asks for such records gets them.
+  Offset trimmed_until() const { return std::max(trimmed_until_, deleted_until_); }
 
   // Records before `offset` do not count any more.
   void drop_before(Offset offset);
@@ -67,7 +69,7 @@ class Timeline {
   std::set<Offset> epoch_starts_, cuts_;
   LeaderEpoch leader_ = kNoLeaderEpoch;
   LeaderEpoch last_epoch_ = kNoLeaderEpoch;  // of the last piece
-  Offset deleted_until_ = 0;
+  Offset deleted_until_ = 0, trimmed_until_ = 0;
 };
 
 // Returns the producers that a log needs to know if it starts at `offset`, for Log::take_producers(). No

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tributary/archive/progress.h"
+#include "tributary/archive/removals.h"
 #include "tributary/archive/segment_object.h"
 #include "tributary/base/mapped_bytes.h"
 
@@ -54,11 +55,12 @@ struct UploadTask {
   OffsetRange offsets;
   LeaderEpoch leader_epoch{};
   size_t most_bytes = kObjectBytes;
-  bool joins_segments = false;                           // otherwise the object ends with the first segment
-  std::optional<storage::ReadPlan> first_read;           // null: `offsets` is empty, and there are only marks
-  std::vector<uint8_t> producers;                        // their snapshot; empty if no replica will need it
-  std::optional<TermMarks> marks;                        // null: the store has them
-  std::vector<OffsetRange> absent;                       // see Absence
+  bool joins_segments = false;                  // otherwise the object ends with the first segment
+  std::optional<storage::ReadPlan> first_read;  // null: `offsets` is empty, and there are only marks
+  std::vector<uint8_t> producers;               // their snapshot; empty if no replica will need it
+  std::optional<TermMarks> marks;               // null: the store has them
+  std::vector<OffsetRange> absent;              // see Absence
+  Removals removals;
   std::vector<storage::AbortedTransaction> never_ended;  // they count as aborted
 
   // The archive has all records that were appended before `complete`. Once it has the offsets below

@@ -75,6 +75,7 @@ struct MirrorTopic {
   std::vector<Offset> ends = {};
   // If it is restored from the archive: only the records of this span of time.
   TimestampMs from_ms = 0, until_ms = INT64_MAX;
+  bool includes_deleted = false;  // also those that were trimmed, or whose keys were deleted
   // If a recovery restores it: only what its retention kept at this time. 0: it is no recovery.
   TimestampMs lost_ms = 0;
   // The id of the topic here: the record can outlive it, and another topic can take its name. Zero: not
@@ -85,8 +86,16 @@ struct MirrorTopic {
 
   Lineage ancestors = {};                       // of the source
   std::map<int32_t, OffsetShifts> shifts = {};  // by partition
-  GatherLayout layout = {};                     // if the source is gathered; without its topic's id
-  bool has_own_retention = false;               // it keeps what the source's retention deletes
+  // The sources that the mirror has left since it has had shifts, the last one first. The next source may
+  // have more in common with one of these than with the present one, such as a second, longer restore.
+  struct FormerSource {
+    Lineage lineage;  // begins with the source itself, and ends where the mirror has left it
+    std::map<int32_t, OffsetShifts> shifts;
+    bool operator==(const FormerSource&) const = default;
+  };
+  std::vector<FormerSource> former_sources = {};
+  GatherLayout layout = {};        // if the source is gathered; without its topic's id
+  bool has_own_retention = false;  // it keeps what the source's retention deletes
   // The topic whose hourly files have the same records, as CLUSTER/TOPIC/TOPIC-ID: the mirror that had this
   // name before, and from whose archive this one was restored if `is_restored`.
   std::string predecessor = {};

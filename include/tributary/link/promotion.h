@@ -39,8 +39,9 @@ struct PromotionView {
 // Returns the leaders of all partitions that are in one of these steps, for the links that `self`
 // coordinates.
 std::set<NodeId> leaders_to_ask(const PromotionView& here);
-// Returns the topics whose step is done, each with the next record to write.
+// Returns the topics whose step is done, each with the next record to write. `aborted` says for rejoining
+// partitions how many offsets before the end their first aborted transaction begins.
 std::map<std::string, MirrorTopic> next_steps(const PromotionView& here, const LeadersWords& said,
-                                              const LeadersEnds& ends = {});
+                                              const LeadersEnds& ends = {}, const LeadersEnds& aborted = {});
 
 }  // namespace tributary::link

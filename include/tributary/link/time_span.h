@@ -14,7 +14,10 @@ struct TimeSpan {
   bool has_start() const { return from != INT64_MIN; }
   bool has_end() const { return until != INT64_MAX; }
   bool is_limited() const { return has_start() || has_end(); }
-  bool contains(TimestampMs time) const { return time >= from && (time < until || !has_end()); }
+  // A record without a timestamp may be of any time.
+  bool contains(TimestampMs time) const {
+    return time == kNoTimestamp || (time >= from && (time < until || !has_end()));
+  }
   bool operator==(const TimeSpan&) const = default;
 };
 

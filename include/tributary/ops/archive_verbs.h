@@ -91,6 +91,8 @@ struct RestoreOptions {
   std::string from, until;  // span of time; empty: everything
   std::vector<std::string> configs;  // instead of those that the topic had
   int16_t replicas = -1;             // -1: the cluster's default
+  bool includes_deleted =
+      false;  // trimmed records and the values of deleted keys; with `all`, deleted topics
   bool dry_run = false;
   bool wait = false;  // until all records are here, which can take any time
   // The brokers restore it by an order. So a topic of the name that clients have written to makes room, too.

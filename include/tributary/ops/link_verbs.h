@@ -137,6 +137,8 @@ struct ReplayOptions {
   std::string partition_by;         // headers, source or key; empty: as the topics suggest
   std::string partitioner;          // murmur2 or crc32; empty: as the keys of the target suggest
   bool keep_timestamps = false;
+  bool includes_deleted = false;  // archived records that were trimmed, or whose keys may have been deleted
+  bool creates = false;           // the target, although its name is close to that of another topic
   bool wait = false;
   bool dry_run = false;
   bool counts_matches = true;  // a dry run with a filter reads all records, which can take long

@@ -28,7 +28,8 @@ struct SearchOptions {
   bool tail = false;
   bool read_committed = true;
   Reach reach = Reach::kTopic;
-  std::string cursor = {};  // of the previous call, which had the same options
+  bool includes_deleted = false;  // with the whole archive: also what was trimmed or compacted
+  std::string cursor = {};        // of the previous call, which had the same options
 };
 
 struct Unscanned {

@@ -32,6 +32,7 @@ struct TopicTimeline {
   std::string topic;
   bool exists = false;  // else only the archive has it
   bool is_archived = false;
+  std::optional<std::string> deleted_topic_id;  // of an archived topic whose name this one has taken
   TimestampMs now = 0;
   std::optional<TimestampMs> from_time, to_time;  // empty without records
   int64_t archived_bytes = 0;

@@ -39,6 +39,7 @@ struct ListedOffset {
   Offset offset = -1;      // -1: there is no record that late
   bool has_notes = false;  // the archive has to do with this answer
   wire::ArchiveNotes notes = {};
+  Offset deleted_until = 0;  // with kEarliest: how far DeleteRecords has removed records
 };
 
 // Sends ListOffsets to the leader of each partition of `topics`, and again if leadership moved.

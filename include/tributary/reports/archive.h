@@ -75,7 +75,7 @@ struct ArchiveStatus {
 //   CLUSTER/            the names of its topics
 //   CLUSTER/@settings   the items that archive/cluster_manifest.h describes
 //   CLUSTER/TOPIC       a StoredTopic for each topic that had this name, the oldest first
-//   CLUSTER/TOPIC/TOPIC-ID/FIRST/PARTITIONS/FROM/UNTIL
+//   CLUSTER/TOPIC/TOPIC-ID/FIRST/PARTITIONS/FROM/UNTIL, with /deleted if it includes deleted records
 //                       the SpanFindings of a restore of this time, in partition FIRST and some of the next
 inline constexpr TimestampMs kFromLogStart = -1;  // as FROM: where the lost logs began
 inline constexpr std::string_view kArchiveContents = "tributary.archive.contents/";
@@ -108,6 +108,8 @@ struct SpanFinding {  // it has one of these; the offsets come last in each part
   std::optional<Range> offsets = {};
   TimestampMs latest = 0;               // of the last object
   std::optional<Offset> diverged = {};  // see archive::mark_diverged()
+  int64_t trimmed = 0;                  // offsets that are left out because they are deleted
+  Offset trimmed_until = 0;
 
   void fields(auto& f) {
     if (f.has(compacted.has_value())) f("compacted_from", compacted);
@@ -117,6 +119,7 @@ struct SpanFinding {  // it has one of these; the offsets come last in each part
     if (f.has(open_end)) f("open_end", open_end);
     if (f.has(offsets.has_value())) f("latest_ms", latest, "offsets", offsets);
     f("partition", partition);
+    if (f.has(trimmed_until > 0)) f("trimmed", trimmed, "trimmed_until", trimmed_until);
   }
 };
 

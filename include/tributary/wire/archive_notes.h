@@ -26,6 +26,9 @@ struct ArchiveNotes {
   std::vector<Offset> in_doubt = {};
   int64_t unended = 0;
   TimestampMs last_commit_ms = 0;  // of the restored transactions; 0: there is none, or it is not known
+  // For readers of the whole archive: the owner has deleted the earlier records, or some of them.
+  Offset trimmed_until = 0;
+  int64_t untimed = 0;  // records without a timestamp that the restore of a time range has written
   bool operator==(const ArchiveNotes&) const = default;
 };
 

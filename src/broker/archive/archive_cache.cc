@@ -43,6 +43,13 @@ ByteView cut_at(ByteView batches, Offset end) {
   return batches.first(size);
 }
 
+// A restored log can begin within a batch, which then is the last one that it inherits.
+Offset end_of_piece(const archive::Piece& piece, ByteView batches) {
+  if (!piece.object.folder) return piece.until;
+  const auto next = wire::BatchView::parse(batches.subspan(cut_at(batches, piece.until).size()));
+  return next && next->base_offset() < piece.until ? next->next_offset() : piece.until;
+}
+
 // The leader epochs of another topic would look to clients as if this one had gone back.
 void erase_epochs(MutableBytes batches) {
   while (const auto batch = wire::BatchView::parse(batches)) {
@@ -148,7 +155,8 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
   const archive::Timeline& timeline = history.old->timeline();
   const archive::AbortedTransactions indexed = storage::decode_txn_index(txn_index);
   TRIBUTARY_TRY(archive::check_txn_index(store_, prefix, timeline, piece, content, indexed));
-  const ByteView batches = cut_at(content, piece.until);
+  const Offset until = end_of_piece(piece, content);
+  const ByteView batches = cut_at(content, until);
   TRIBUTARY_ASSIGN(const auto aborted,
                    archive::find_aborted(store_, address, timeline, piece, batches, indexed, &history.log));
   if (piece.object.folder) erase_epochs(content);
@@ -158,7 +166,7 @@ Result<ArchiveCache::SegmentPtr> ArchiveCache::fetch(const archive::PartitionAdd
     directory = fmt::format("{}/{}", options_.directory, ++directories_);
   }
   auto files = std::make_shared<const CachedFiles>(fs_, directory);
-  auto segment = storage::StoredSegment::create(*fs_, directory, batches, piece.until,
+  auto segment = storage::StoredSegment::create(*fs_, directory, batches, until,
                                                 storage::encode_txn_index(aborted), std::move(files));
   if (!segment)
     return fail(segment.error().code,

@@ -75,7 +75,9 @@ Status add_span(archive::SpanReader& reader, const archive::RecordedEnds& record
   items.push_back({.partition = partition,
                    .offsets = reports::Range{reader.begin(), reader.end()},
                    .latest = pieces.empty() ? 0 : pieces.back().object.latest,
-                   .diverged = reader.diverged_from()});
+                   .diverged = reader.diverged_from(),
+                   .trimmed = reader.trimmed(),
+                   .trimmed_until = reader.timeline().trimmed_until()});
   return {};
 }
 
@@ -98,7 +100,8 @@ Result<reports::Parts> spans_of(archive::ObjectStore& store, const std::vector<s
     TRIBUTARY_ASSIGN(const auto address, archive::fullest_copy(store, named));
     std::optional<archive::Retained> retained;
     if (is_recovery) retained = {std::max(logs.start_of(named), logs.start_of(address))};
-    archive::SpanReader reader(store, address, {std::max<TimestampMs>(*from, 0), *until}, retained);
+    archive::SpanReader reader(
+        store, address, {std::max<TimestampMs>(*from, 0), *until, parts.back() == "deleted"}, retained);
     TRIBUTARY_TRY(add_span(reader, recorded, partition, found.items));
     if (std::chrono::steady_clock::now() >= end) break;
   }
@@ -112,7 +115,7 @@ Result<reports::Parts> contents_of(archive::ObjectStore& store, const std::strin
   if (path.empty()) return archiving_clusters(store);
   std::vector<std::string> parts;
   for (const auto part : std::views::split(path, '/')) parts.emplace_back(part.begin(), part.end());
-  if (parts.size() == kPartsOfSpans) return spans_of(store, parts);
+  if (parts.size() >= kPartsOfSpans) return spans_of(store, parts);
   if (parts.size() == 1 || parts[1].empty()) {
     TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, path));
     return in_parts(reports::List<std::string>{names});

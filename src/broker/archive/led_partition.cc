@@ -37,6 +37,7 @@ LedPartition::LedPartition(Shard& shard, replica::Partition& partition, uint64_t
   partition.add_hook(hook_);
   allow_deletion();
   upload_.begin();
+  upload_.on_trimmed(trimmed_until(partition));
 }
 
 LedPartition::~LedPartition() { report_stall(false); }
@@ -186,6 +187,7 @@ void LedPartition::on_progress(replica::Partition& partition, replica::ProgressH
   const uint64_t seen = partition.bytes_for(hook);
   note_log_start();
   upload_.on_committed(seen - std::exchange(hook.seen_bytes, seen));
+  upload_.on_trimmed(trimmed_until(partition));
   // Records that need a new schema may be uploaded at any moment.
   if (shard_.node().schemas.known != nullptr && wire::holds_schemas(partition.name().topic)) upload_.flush();
   if (partition.urgent_deletion_end() > deletion_end_) {

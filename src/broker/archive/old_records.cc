@@ -127,8 +127,13 @@ bool OldRecords::doubt_listing(const Key& key) {
 void OldRecords::list(const replica::Partition& partition, Known& known, const LogState& state) {
   known.is_listing = true;
   const Offset unchanged = known.listed.leader_epoch == state.leader_epoch ? known.listed.start : 0;
-  const ListTask task{key_of(partition), std::min(unchanged, std::exchange(known.outdated_from, INT64_MAX)),
-                      state, partition.log().size_bytes(), archive::epochs_of(partition.log())};
+  const archive::RemovalWatch* removals = shard_.archive().removals_of(partition);
+  const ListTask task{key_of(partition),
+                      std::min(unchanged, std::exchange(known.outdated_from, INT64_MAX)),
+                      state,
+                      partition.log().size_bytes(),
+                      archive::epochs_of(partition.log()),
+                      (removals ? removals->pending() : archive::Removals{}).raises};
   faults_.begin(address_of(partition));
   cache().run([this, &store = cache().store(), task = task, address = address_of(partition),
                may_inherit = partition.is_copy && task.from == 0]() mutable {
@@ -155,7 +160,7 @@ void OldRecords::on_listed(const ListTask& task, const Result<archive::SegmentLi
     known.stored = *found;  // each listing has all marks
     known.stored.objects = std::move(objects);
     const archive::OldLog::LocalLog log{task.state.start, task.log_bytes, task.state.retention_bytes,
-                                        task.epochs};
+                                        task.epochs, task.raises};
     if (task.heritage) known.heritage = *task.heritage;
     known.old_log = std::make_shared<const archive::OldLog>(known.stored, log, known.heritage);
     known.listed = task.state;
@@ -184,14 +189,23 @@ void OldRecords::delete_before(const replica::Partition& partition, Offset offse
 
 // ---- gaps
 
+// The archive of a compacted topic has values whose keys were deleted later.
+Offset OldRecords::first_undeleted(const replica::Partition& partition, const archive::OldLog& old) const {
+  if (partition.log().config().compact_policy) return old.end();
+  const archive::RemovalWatch* removals = shard_.archive().removals_of(partition);
+  return std::min(
+      std::max({old.trimmed_until(), trimmed_until(partition), removals ? removals->trimmed() : 0}),
+      old.end());
+}
+
 // The topic's retention decides what consumers can read. The objects stay.
 Offset OldRecords::first_readable(const replica::Partition& partition, Reach reach,
                                   const archive::OldLog& old) const {
   if (reach == Reach::kWhole) return old.first_stored();
   const storage::LogConfig& config = partition.log().config();
   const int64_t retention = config.total_retention_ms;
-  return old.first_retained(retention < 0 ? 0 : shard_.node().clock.wall_ms() - retention,
-                            !config.remote_copy_disabled);
+  const TimestampMs since = retention < 0 ? 0 : shard_.node().clock.wall_ms() - retention;
+  return std::max(old.first_retained(since, !config.remote_copy_disabled), first_undeleted(partition, old));
 }
 
 // Clients repeat their requests, so each gap is reported once a minute at most.
@@ -213,6 +227,7 @@ wire::ArchiveNotes OldRecords::notes_of(const replica::Partition& partition, Rea
   const auto known = partitions_.find(key_of(partition));
   if (known == partitions_.end() || !known->second.old_log) return notes;
   const Offset first = first_readable(partition, reach, *known->second.old_log);
+  if (reach == Reach::kWhole) notes.trimmed_until = first_undeleted(partition, *known->second.old_log);
   for (const archive::OffsetRange& gap : known->second.old_log->gaps()) {
     if (gap.until > first && notes.gaps.size() < kMostNotedGaps)
       notes.gaps.push_back({std::max(gap.from, first), gap.until});

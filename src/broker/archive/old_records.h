@@ -19,6 +19,11 @@ namespace tributary::broker {
 
 class ArchiveCache;
 
+// Returns how far DeleteRecords has removed the partition's records, here or in the source of a mirror.
+inline Offset trimmed_until(const replica::Partition& partition) {
+  return std::min(partition.deleted_until(), partition.asked_log_start());
+}
+
 class OldRecords {
  public:
   explicit OldRecords(Shard& shard) : shard_(shard), faults_(shard) {}
@@ -99,6 +104,7 @@ class OldRecords {
     LogState state;
     uint64_t log_bytes = 0;
     archive::Epochs epochs;
+    std::vector<archive::RaisedRetention> raises;
     std::optional<archive::Heritage> heritage = {};  // what the task has found; null: it has not looked
   };
 
@@ -118,6 +124,7 @@ class OldRecords {
   void list(const replica::Partition& partition, Known& known, const LogState& state);
   void on_listed(const ListTask& task, const Result<archive::SegmentListing>& found);
 
+  Offset first_undeleted(const replica::Partition& partition, const archive::OldLog& old) const;
   Offset first_readable(const replica::Partition& partition, Reach reach, const archive::OldLog& old) const;
   Result<std::shared_ptr<const storage::StoredSegment>> load(const replica::Partition& partition,
                                                              const OldLogPtr& old,

@@ -6,6 +6,8 @@
 #include "archive/archive_service.h"
 #include "archive/shard_archive.h"
 #include "tributary/archive/fullest_copy.h"
+#include "tributary/archive/topic_manifest.h"
+#include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
 
@@ -14,6 +16,15 @@ namespace {
 constexpr std::chrono::seconds kRestoreRetry{5}, kRestoreWatchEvery{2}, kRestoreSilence{10};
 constexpr std::chrono::milliseconds kArchivePause{250};
 constexpr size_t kMostInDoubt = 1'000;
+
+// The restored topic may have other settings. Those who read the logs of coordinators need all records.
+Result<bool> was_compacted(archive::ObjectStore& store, const archive::PartitionAddress& source) {
+  if (control::is_internal_topic(source.topic)) return false;
+  TRIBUTARY_ASSIGN(const archive::ArchivedTopic topic,
+                   archive::read_topic(store, source.cluster_id, source.topic, source.topic_id));
+  const auto policy = topic.manifest.configs.find("cleanup.policy");
+  return policy != topic.manifest.configs.end() && policy->second.find("compact") != std::string::npos;
+}
 
 Result<archive::RestoreReader::Part> read_span(ArchiveCache& cache, const archive::PartitionAddress& source,
                                                archive::TimeSpan span,
@@ -26,7 +37,9 @@ Result<archive::RestoreReader::Part> read_span(ArchiveCache& cache, const archiv
     TRIBUTARY_ASSIGN(const auto address, archive::fullest_copy(cache.store(), source));
     if (retained)
       retained->log_start = std::max(recorded->logs.start_of(source), recorded->logs.start_of(address));
-    reader.emplace(cache.store(), address, span, std::move(retained));
+    TRIBUTARY_ASSIGN(const bool applies_tombstones,
+                     span.includes_deleted ? false : was_compacted(cache.store(), source));
+    reader.emplace(cache.store(), address, span, std::move(retained), applies_tombstones);
   }
   TRIBUTARY_TRY(reader->span().locate(recorded->ends));
   return reader->read(from, open);
@@ -34,7 +47,8 @@ Result<archive::RestoreReader::Part> read_span(ArchiveCache& cache, const archiv
 
 archive::TimeSpan times_to_restore(const link::MirrorTopic& source, const storage::LogConfig& config) {
   const int64_t kept_ms = config.remote_storage ? config.total_retention_ms : config.retention_ms;
-  if (source.lost_ms == 0 || !config.delete_policy || kept_ms < 0) return {source.from_ms, source.until_ms};
+  if (source.lost_ms == 0 || !config.delete_policy || kept_ms < 0)
+    return {source.from_ms, source.until_ms, source.includes_deleted};
   return {std::max<TimestampMs>(source.lost_ms - kept_ms, 0), source.until_ms};
 }
 
@@ -83,12 +97,12 @@ void Restore::read_next() {
     if (!*reader) return shard.post([take, part] { take(Found{part}); });
     const archive::SpanReader& span = (*reader)->span();
     // What a recovery leaves out has only expired, and is still there for replays.
-    const Offset deleted = retained ? span.timeline().deleted_until() : span.begin();
+    const Offset deleted = retained ? span.timeline().trimmed_until() : span.begin();
     if (part && is_tiered && from == 0 && deleted > 0) {
       const Status hidden = archive::delete_until(cache.store(), copy, deleted);
       if (!hidden) part = tl::unexpected<Error>(hidden.error());
     }
-    Found found{std::move(part), span.begin(), span.end(), span.gaps()};
+    Found found{std::move(part), span.begin(), span.end(), span.gaps(), (*reader)->untimed()};
     shard.post([take, found = std::move(found)]() mutable { take(std::move(found)); });
   });
 }
@@ -116,7 +130,8 @@ void Restore::take(Found found) {
   progress_.notes.fault.clear();
   progress_.notes.is_damaged = false;
   progress_.end = found.end;
-  progress_.is_done = found.part->batches.empty();
+  progress_.notes.untimed = found.untimed;
+  progress_.is_done = found.part->batches.empty() && !found.part->is_searching;
   shard_.links().note_restored(partition_, progress_);
   if (!progress_.is_done) return read_next();
   spdlog::info("{}-{}: restored up to offset {}", partition_.name().topic, partition_.name().partition,
@@ -150,6 +165,7 @@ void Restore::report_transactions(const archive::RestoreReader::Part& part) {
 
 // An empty partition begins where the archive does, so that offsets stay what they were.
 Status Restore::append(Found& found) {
+  if (found.part->is_searching) return {};
   if (partition_.log().end_offset() == 0 && found.begin > 0)
     TRIBUTARY_TRY(partition_.begin_copies_at(found.begin));
   const bool was_empty = partition_.log().start_offset() == partition_.log().end_offset();

@@ -25,6 +25,7 @@ class Restore {
     Result<archive::RestoreReader::Part> part;
     Offset begin = 0, end = 0;  // of the span
     std::vector<archive::OffsetRange> gaps = {};
+    int64_t untimed = 0;
   };
   void read_next();
   void watch_store(std::chrono::seconds waited);

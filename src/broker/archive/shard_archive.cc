@@ -98,6 +98,7 @@ void ShardArchive::on_config(replica::Partition& partition) {
   if (!service.archiver) return;
   update_tiering(partition, true);
   update_upload(partition);
+  if (LedPartition* led = find(partition)) led->upload().on_config();
   old_records_.on_config(partition);
   if (partition.name().partition == 0)
     service.state->note_manifest(partition.topic_id(), manifest_of(partition));
@@ -300,6 +301,11 @@ archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& parti
 std::optional<Offset> ShardArchive::next_of(const replica::Partition& partition) const {
   const LedPartition* led = find(partition);
   return led == nullptr ? std::nullopt : led->upload().next();
+}
+
+const archive::RemovalWatch* ShardArchive::removals_of(const replica::Partition& partition) const {
+  const LedPartition* led = find(partition);
+  return led == nullptr ? nullptr : &led->upload().removals();
 }
 
 // A held cluster uploads nothing, and a recovery must be able to set its records aside.

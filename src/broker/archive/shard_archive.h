@@ -49,6 +49,8 @@ class ShardArchive final : public ShardPart {
   OldRecords& old_records() { return old_records_; }
   // The first offset that is not archived yet. Null: the partition is not archived, or that is not known yet.
   std::optional<Offset> next_of(const replica::Partition& partition) const;
+  // Returns null unless this broker uploads the partition.
+  const archive::RemovalWatch* removals_of(const replica::Partition& partition) const;
   std::optional<ArchiveLag> lag_of(const replica::Partition& partition) const;  // null: it is not archived
   // A client wants to delete the records below `offset`. Calls `done` when the backup has them, or needs none
   // of them, or the disk is filling. Otherwise it gets an error, after `most_wait` at the latest.

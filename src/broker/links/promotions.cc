@@ -6,7 +6,7 @@ namespace {
 constexpr double kCaughtUpSeconds = 0.25;
 
 void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& ends,
-          std::vector<link::LeaderReport>& all) {
+          link::LeadersEnds& aborted, std::vector<link::LeaderReport>& all) {
   for (const reports::Link& link : reports::understood<reports::Links>(text).links) {
     for (const reports::LinkPartition& flow : link.flows) {
       said.emplace(flow.topic, flow.partition, flow.state);
@@ -14,6 +14,7 @@ void read(std::string_view text, link::LeadersWords& said, link::LeadersEnds& en
         said.emplace(flow.topic, flow.partition, link::kCaughtUp);
       if ((flow.state == link::kDetaching || flow.state == link::kRejoining) && flow.position)
         ends[{flow.topic, flow.partition}] = *flow.position;
+      if (flow.state == link::kRejoining && flow.lag) aborted[{flow.topic, flow.partition}] = *flow.lag;
       all.push_back({link.name, flow.topic, flow.partition, flow.source_topic, flow.state, flow.reason,
                      flow.position.value_or(-1)});
     }
@@ -54,11 +55,11 @@ std::set<NodeId> Promotions::leaders() const {
 
 void Promotions::take(const reports::Parts& parts) {
   link::LeadersWords said;
-  link::LeadersEnds ends;
+  link::LeadersEnds ends, aborted;
   std::vector<link::LeaderReport> all;
-  for (const std::string& part : parts) read(part, said, ends, all);
+  for (const std::string& part : parts) read(part, said, ends, aborted, all);
   link::Plan plan;
-  plan.records = link::next_steps(here(), said, ends);
+  plan.records = link::next_steps(here(), said, ends, aborted);
   writer_.carry_out(std::move(plan), *image_);
   link::Plan recovery = link::plan_recovery(here(), node_.cluster_id, all);
   waits_ = recovery.refused;

@@ -572,7 +572,7 @@ void ShardLinks::say_restored(const replica::Partition& partition, CopyReport& r
 
 // A step is done when all in-sync replicas have the result. The next leader then has it too.
 void ShardLinks::say_step(const replica::Partition& partition, const link::MirrorTopic& mirror,
-                          CopyReport& report) {
+                          CopyReport& report) const {
   const Offset end = partition.log().end_offset();
   if (mirror.state == link::MirrorTopicState::kReturning) {
     report.state = name_of(mirror.state);
@@ -580,6 +580,9 @@ void ShardLinks::say_step(const replica::Partition& partition, const link::Mirro
       report.reason = "waiting for all replicas to delete the records that the source never had";
   } else if (mirror.state == link::MirrorTopicState::kRejoining) {
     report.state = link::kRejoining;
+    const auto tail = aborted_tails_.find({partition.topic_id(), report.partition});
+    if (tail != aborted_tails_.end() && tail->second.second == end)
+      report.source_end = end + (end - tail->second.first);  // so the tail counts as lag
     const bool ends_transactions = has_more_than_source(partition, mirror);
     if ((ends_transactions ? partition.last_stable_offset() : partition.high_watermark()) == end)
       report.position = end;
@@ -640,7 +643,10 @@ void ShardLinks::take_step(replica::Partition& partition) {
 
 void ShardLinks::end_open_transactions(replica::Partition& partition) {
   TRIBUTARY_ASSERT(partition.is_leader());
+  const Offset first = partition.log().last_stable_offset(partition.log().end_offset());
   const Status ended = link::abort_open_transactions(partition, shard_.node().clock.wall_ms());
+  if (const Offset end = partition.log().end_offset(); first < end)
+    aborted_tails_[{partition.topic_id(), partition.name().partition}] = {first, end};
   if (ended) return shard_.appended(partition);
   spdlog::error("{}-{}: cannot end the transactions that the source left open: {}", partition.name().topic,
                 partition.name().partition, ended.error().message);
@@ -653,6 +659,7 @@ bool ShardLinks::is_mirror(std::string_view topic) const {
 
 void ShardLinks::on_removing(replica::Partition& partition) {
   restored_.erase({partition.topic_id(), partition.name().partition});
+  aborted_tails_.erase({partition.topic_id(), partition.name().partition});
   end_copies(partition);
   note_forked(partition, false);
 }

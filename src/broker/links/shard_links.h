@@ -229,8 +229,8 @@ class ShardLinks final : public ShardPart {
   bool report_closed(const replica::Partition& partition, std::vector<CopyReport>& copies) const;
   void say_restored(const replica::Partition& partition, CopyReport& report) const;
   void report_rest(const replica::Partition& partition, std::vector<CopyReport>& copies) const;
-  static void say_step(const replica::Partition& partition, const link::MirrorTopic& mirror,
-                       CopyReport& report);
+  void say_step(const replica::Partition& partition, const link::MirrorTopic& mirror,
+                CopyReport& report) const;
 
   Shard& shard_;
   LinkService& service_;
@@ -241,6 +241,8 @@ class ShardLinks final : public ShardPart {
   std::set<std::pair<Uuid, int32_t>> forked_;  // the same
   std::map<std::string, ShardLink> links_;
   std::map<std::pair<Uuid, int32_t>, Restored> restored_;
+  // Where the first transaction begins that a rejoining partition has aborted, and the log's end afterwards.
+  std::map<std::pair<Uuid, int32_t>, std::pair<Offset, Offset>> aborted_tails_;
   std::shared_ptr<const link::GatheredTopics> gathered_ = std::make_shared<const link::GatheredTopics>();
   std::set<std::string> defined_;                  // the names of all links
   std::shared_ptr<const ExpectedLinks> expected_;  // null until the definitions are read

@@ -56,9 +56,11 @@ Result<bool> finish_partition(ObjectStore& store, const PartitionAddress& addres
   task.joins_segments = true;
   task.marks = first.marks;
   task.absent = term.absent;
+  task.removals.trimmed = log.deleted_until();
   TRIBUTARY_TRY(upload(store, address, task, {}, 0, now));
   task.marks.reset();
   task.absent.clear();
+  task.removals = {};
   for (const storage::ActiveProducer& producer : open_transactions_of(log)) {
     const Offset begin = producer.current_transaction_start;
     task.never_ended.push_back({producer.producer_id, begin, kNeverEnded, begin});

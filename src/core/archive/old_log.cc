@@ -33,6 +33,19 @@ OldLog::OldLog(const SegmentListing& stored, const LocalLog& log, const Heritage
   heritage.add_to(timeline_, gaps_, end_);
   within_bytes_ = first_within_bytes(timeline_, log);
   timeline_.drop_before(timeline_.deleted_until());
+  trimmed_until_ = timeline_.trimmed_until();
+  for (const RaisedRetention& raise : log.raises) {
+    const Offset first = first_kept(raise, raise.before);
+    tiered_from_ = std::max(tiered_from_, first);
+    if (raise.before_lowering && first > first_kept(raise, *raise.before_lowering))
+      trimmed_until_ = std::max(trimmed_until_, first);
+  }
+}
+
+Offset OldLog::first_kept(const RaisedRetention& moment, const Retention& retention) const {
+  const Offset by_time = first_since(retention.ms < 0 ? 0 : moment.time - retention.ms);
+  const Offset by_size = first_within_bytes(timeline_, {moment.log_start, moment.log_bytes, retention.bytes});
+  return std::min(std::max(by_time, by_size), moment.log_start);
 }
 
 // The records of a gap are older than those behind it. If those have begun to expire, the gap has expired.
@@ -47,7 +60,7 @@ Offset OldLog::first_since(TimestampMs since) const {
 
 Offset OldLog::first_retained(TimestampMs since, bool is_copied) const {
   if (!is_copied && timeline_.find_time(since) == nullptr) return end_;
-  return std::min(std::max({first_since(since), tiered_from_, within_bytes_}), end_);
+  return std::min(std::max({first_since(since), tiered_from_, trimmed_until_, within_bytes_}), end_);
 }
 
 // Returns the gap that has `offset`, or the next one, or null.

@@ -10,6 +10,7 @@ namespace tributary::archive {
 
 void PartitionUpload::begin() {
   const storage::Log& log = host_.log();
+  removals_.on_config(log, host_.now().wall_ms);
   first_expected_ = log.start_offset();
   first_log_end_ = options_.is_failing_back ? INT64_MAX : log.end_offset();
   committed_ = host_.high_watermark();
@@ -76,6 +77,17 @@ void PartitionUpload::pass_over(Offset offset) {
   if (absent_.empty() || absent_.back().until != from) absent_.push_back({from, offset});
   absent_.back().until = offset;
   next_ ? set_next(offset) : void(first_expected_ = offset);
+}
+
+void PartitionUpload::on_trimmed(Offset offset) {
+  if (offset <= removals_.trimmed()) return;
+  removals_.trim(offset);
+  submit_if_due();
+}
+
+void PartitionUpload::on_config() {
+  removals_.on_config(host_.log(), host_.now().wall_ms);
+  if (removals_.has_pending()) submit_if_due();
 }
 
 void PartitionUpload::on_oldest_timestamp(std::optional<Offset> next, TimestampMs timestamp) {
@@ -156,6 +168,7 @@ UploadTask PartitionUpload::task_for(const OffsetRange& offsets) const {
   task.joins_segments = uploads_in_a_row_ == options_.uploads_before_joining;
   if (marked_epoch_ != task.leader_epoch) task.marks = term_marks();
   task.absent = absent_;
+  task.removals = removals_.pending();
   task.complete = complete_;
   task.checkpoint = log_end_.offset;
   task.checkpoint_time = log_end_.at.wall_ms;
@@ -181,7 +194,8 @@ Result<UploadTask> PartitionUpload::plan_upload() {
               task.offsets,
               !repairs_.empty(),
               host_.leader_epoch(),
-              absent_};
+              absent_,
+              task.removals};
   return task;
 }
 
@@ -227,6 +241,7 @@ void PartitionUpload::on_uploaded(Offset next, uint64_t bytes) {
   is_submitted_ = false;
   std::erase_if(absent_,
                 [&](const OffsetRange& range) { return std::ranges::count(running_.absent, range) > 0; });
+  removals_.on_stored(running_.removals);
   marked_epoch_ = running_.epoch;
   has_start_mark_ = true;
   has_unmarked_loss_ = false;

@@ -5,6 +5,7 @@
 #include "tributary/archive/object_checks.h"
 #include "tributary/archive/upload.h"
 #include "tributary/storage/stored_segment.h"
+#include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/control_record.h"
 #include "tributary/wire/record_batch.h"
 
@@ -113,7 +114,11 @@ class RestoreReader::Mender {
 
 Result<RestoreReader::Part> RestoreReader::read(Offset from,
                                                 std::span<const storage::ActiveProducer> producers) {
+  if (searched_until_ < INT64_MAX)
+    return search_tombstones(from).map([] { return Part{.is_searching = true}; });
   TRIBUTARY_ASSIGN(std::vector<uint8_t> batches, span_.read(from));
+  TRIBUTARY_ASSIGN(batches, batches.empty() ? read_markers(from, producers)
+                                            : sieve_.sift(std::move(batches), span_.begin()));
   const Transactions before = std::exchange(open_, {});
   for (const storage::ActiveProducer& producer : producers) {
     const Offset first = producer.current_transaction_start;
@@ -129,6 +134,45 @@ Result<RestoreReader::Part> RestoreReader::read(Offset from,
   const wire::BatchView first = wire::BatchView::parse(batches).value();
   const Offset stored_from = std::min(first.base_offset(), span_.timeline().find(first.last_offset())->from);
   return Mender(open_, from).mend(batches, from < stored_from);
+}
+
+// Searches one object.
+Status RestoreReader::search_tombstones(Offset from) {
+  from = std::max(from, searched_until_);
+  TRIBUTARY_ASSIGN(const std::vector<uint8_t> batches, span_.read(from));
+  if (batches.empty()) {
+    searched_until_ = INT64_MAX;
+    return {};
+  }
+  const Piece& piece = *span_.timeline().find(wire::BatchView::parse(batches)->last_offset());
+  TRIBUTARY_ASSIGN(const TxnIndex index, read_txn_index(store_, prefix_, piece.object));
+  if (from < piece.from) sieve_.note_hole();
+  TRIBUTARY_TRY(sieve_.find_tombstones(batches, index.aborted));
+  for (ByteView rest = batches; const auto batch = wire::BatchView::parse(rest);
+       rest = rest.subspan(batch->size()))
+    searched_until_ = batch->next_offset();
+  return {};
+}
+
+// Returns what the next object after the span has up to the last marker of these producers. Batches without
+// records stand for all else.
+Result<std::vector<uint8_t>> RestoreReader::read_markers(Offset from,
+                                                         std::span<const storage::ActiveProducer> producers) {
+  std::vector<uint8_t> out;
+  if (producers.empty()) return out;
+  std::set<ProducerId> open;
+  for (const storage::ActiveProducer& producer : producers) open.insert(producer.producer_id);
+  TRIBUTARY_ASSIGN(const std::vector<uint8_t> batches, span_.read_after(from));
+  for (ByteView rest = batches; !rest.empty() && !open.empty();) {
+    const wire::BatchView batch = wire::BatchView::parse(rest).value();
+    rest = rest.subspan(batch.size());
+    if (batch.is_control() && batch.is_transactional() && open.erase(batch.producer_id()) > 0) {
+      out.insert(out.end(), batch.bytes().begin(), batch.bytes().end());
+    } else {
+      wire::write_gap(batch.base_offset(), batch.last_offset(), batch.leader_epoch(), out);
+    }
+  }
+  return out;
 }
 
 // An object is uploaded only when its transactions have ended, so its index knows markers that come later.
@@ -159,11 +203,9 @@ Status RestoreReader::read_outcomes(Offset until) {
 
 // A committed transaction may have more records than the archive, so it does not count without its marker.
 RestoreReader::Part RestoreReader::last_part() const {
-  const bool is_cut = span_.end() < span_.timeline().end();
   Part part;
   for (const auto& [id, transaction] : open_) {
-    if (transaction.aborted_at ? transaction.aborted_at == kNeverEnded
-                               : is_cut || transaction.is_committed()) {
+    if (transaction.aborted_at ? transaction.aborted_at == kNeverEnded : transaction.is_committed()) {
       ++part.unended;
     } else if (!transaction.aborted_at) {
       part.in_doubt.insert(transaction.first());

@@ -28,6 +28,7 @@ constexpr std::string_view kGapMark = "gap-";
 constexpr std::string_view kLostMark = "lost-";
 constexpr std::string_view kOutdatedMark = "outdated-";
 constexpr std::string_view kTieringMark = "tiering-";
+constexpr std::string_view kTrimMark = "trimmed-";
 
 // Takes the number in front of the next hyphen, or the rest.
 template <typename Number>
@@ -44,10 +45,10 @@ std::string with_suffix(std::string_view name, std::string_view suffix) {
   return std::string(name.substr(0, name.rfind('.'))).append(suffix);
 }
 
-void take_deletion(std::string_view numbers, SegmentListing& listing) {
+void take_deletion(std::string_view numbers, std::set<Deletion>& deletions) {
   const auto until = take_number<Offset>(numbers);
   const auto epoch = take_number<int32_t>(numbers);
-  if (until) listing.deletions.insert({*until, epoch ? LeaderEpoch{*epoch} : kNewestEpoch});
+  if (until) deletions.insert({*until, epoch ? LeaderEpoch{*epoch} : kNewestEpoch});
 }
 
 void take_epoch(std::string_view numbers, SegmentListing& listing) {
@@ -79,6 +80,10 @@ std::string epoch_suffix(LeaderEpoch epoch) {
 std::string absence_key(const PartitionAddress& address, const Absence& absence) {
   return fmt::format("{}{}{:020}-{:020}{}", address.prefix(), kAbsentMark, absence.offsets.from,
                      absence.offsets.until, epoch_suffix(absence.epoch));
+}
+
+std::string trim_key(const PartitionAddress& address, const Deletion& trim) {
+  return fmt::format("{}{}{:020}{}", address.prefix(), kTrimMark, trim.until, epoch_suffix(trim.epoch));
 }
 
 void take_end(std::string_view numbers, SegmentListing& listing) {
@@ -125,7 +130,9 @@ void SegmentListing::add(std::string_view name, uint64_t size) {
   } else if (!objects.empty() && name == objects.back().txn_index_name()) {
     objects.back().has_txn_index = true;
   } else if (name.starts_with(kDeleted)) {
-    take_deletion(name.substr(kDeleted.size()), *this);
+    take_deletion(name.substr(kDeleted.size()), deletions);
+  } else if (name.starts_with(kTrimMark)) {
+    take_deletion(name.substr(kTrimMark.size()), trims);
   } else if (name.starts_with(kEpochMark)) {
     take_epoch(name.substr(kEpochMark.size()), *this);
   } else if (name.starts_with(kAbsentMark)) {
@@ -249,6 +256,14 @@ Status delete_until(ObjectStore& store, const PartitionAddress& address, Offset 
   return store.put(fmt::format("{}{}{:020}{}", address.prefix(), kDeleted, until, epoch_suffix(epoch)), {});
 }
 
+Status mark_trimmed(ObjectStore& store, const PartitionAddress& address, const Deletion& trim) {
+  return store.put(trim_key(address, trim), {});
+}
+
+Status remove_trim_mark(ObjectStore& store, const PartitionAddress& address, const Deletion& trim) {
+  return store.remove(trim_key(address, trim));
+}
+
 Status mark_absent(ObjectStore& store, const PartitionAddress& address, const OffsetRange& offsets,
                    LeaderEpoch epoch) {
   return store.put(absence_key(address, {offsets, epoch}), {});
@@ -320,7 +335,8 @@ Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAdd
     if (!batch || !batch->crc_matches())
       return fail(Errc::kCorruption, fmt::format("{} is corrupt at position {}", key, end));
     next = batch->next_offset();
-    if (next > until) break;  // it would overlap what another leader has written there
+    // It would overlap what another leader has written there. But a restored log can begin within a batch.
+    if (next > until && (!object.folder || batch->base_offset() >= until)) break;
     end += batch->size();
     if (next <= from) begin = end;
   }

@@ -9,13 +9,23 @@
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::archive {
+namespace {
+
+bool has_no_times(const wire::BatchView& batch) {
+  return batch.max_timestamp() < 0 && batch.record_count() > 0 && !batch.is_control();
+}
+
+}  // namespace
 
 Result<std::vector<uint8_t>> SpanReader::read(Offset offset) {
   if (!is_located_) TRIBUTARY_TRY(locate());
-  const Offset from = std::max(offset, begin_);
-  for (const Piece* piece = timeline_.find(from); piece != nullptr && piece->from < end_;
+  return read_range(std::max(offset, begin_), end_);
+}
+
+Result<std::vector<uint8_t>> SpanReader::read_range(Offset from, Offset until) {
+  for (const Piece* piece = timeline_.find(from); piece != nullptr && std::max(piece->from, from) < until;
        piece = timeline_.find(piece->until)) {
-    auto batches = get(*piece, from, std::min(piece->until, end_));
+    auto batches = get(*piece, from, std::min(piece->until, until));
     if (!batches) {
       if (batches.error().code == Errc::kNotFound) is_located_ = false;  // somebody deleted the object
       return batches;
@@ -36,8 +46,8 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
     TRIBUTARY_ASSIGN(const Heritage heritage, read_heritage(store_, address_));
     heritage.add_to(timeline_, gaps_);
   }
-  end_ = std::max(stored_end, timeline_.deleted_until());
-  timeline_.drop_before(timeline_.deleted_until());
+  end_ = stored_end;
+  if (!span_.includes_deleted) leave_out_deleted(stored);
   begin_ = timeline_.empty() ? end_ : timeline_.start();
   if (span_.from > 0) TRIBUTARY_TRY(find_begin());
   if (span_.until < INT64_MAX) TRIBUTARY_TRY(find_end());
@@ -53,11 +63,25 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
   return {};
 }
 
+// A recovery may need a batch from before the start of the log.
+void SpanReader::leave_out_deleted(const SegmentListing& stored) {
+  log_start_ = timeline_.trimmed_until();
+  end_ = std::max(end_, log_start_);
+  trimmed_ = 0;
+  for (const Piece& piece : timeline_.pieces()) {
+    if (piece.from < log_start_ && piece.object.latest >= span_.from && piece.object.earliest < span_.until)
+      trimmed_ += std::min(piece.until, log_start_) - piece.from;
+  }
+  timeline_.drop_before(retained_ ? timeline_.deleted_until() : log_start_);
+  const Offset tiered_from = stored.tiering ? stored.tiering->start.value_or(0) : 0;
+  if (retained_) log_start_ = std::max({log_start_, retained_->log_start, tiered_from});
+}
+
 // The missing records are taken to be newer than the object before them, and older than the one behind them.
 // If those two are not in order, the missing records may be of any time that they cover together.
 bool SpanReader::may_be_in_span(const OffsetRange& gap) const {
   if (gap.from >= begin_ && gap.until <= end_) return true;
-  if (retained_ && gap.until <= retained_->log_start) return false;
+  if (gap.until <= log_start_) return false;
   const Piece *before = timeline_.find_before(gap.from), *behind = timeline_.find(gap.until);
   if (before != nullptr && behind != nullptr && before->object.latest > behind->object.earliest)
     return std::min(before->object.earliest, behind->object.earliest) < span_.until &&
@@ -80,15 +104,14 @@ Status SpanReader::find_begin() {
   begin_ = end_;
   bool has_expired = false;
   for (const Piece& piece : timeline_.pieces()) {
-    const bool is_old =
-        piece.object.latest < span_.from || (retained_ && piece.until <= retained_->log_start);
+    const bool is_old = piece.object.latest < span_.from || piece.until <= log_start_;
     has_expired |= is_old;
     if (is_old) continue;
     TRIBUTARY_ASSIGN(const auto batches, get(piece, piece.from, piece.until));
     for (ByteView rest = batches; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
       const Offset first = std::max(batch->base_offset(), piece.from);
-      if (batch->max_timestamp() >= span_.from) {
+      if (batch->max_timestamp() >= span_.from || has_no_times(*batch)) {
         begin_ = retained_ && !has_expired ? timeline_.start() : first;
         return {};
       }
@@ -102,7 +125,7 @@ Status SpanReader::find_begin() {
 // A log that needs such batches has one in each 64 MiB.
 Status SpanReader::keep_retained() {
   constexpr uint64_t kMostSearchedBytes = 192 << 20;
-  begin_ = std::max(begin_, retained_->log_start);
+  begin_ = std::max(begin_, log_start_);
   if (!retained_->is_needed || begin_ <= timeline_.start()) return {};
   uint64_t searched = 0;
   for (const Piece* piece = timeline_.find_before(end_); piece != nullptr && searched < kMostSearchedBytes;
@@ -125,11 +148,14 @@ Status SpanReader::find_end() {
   end_ = begin_;
   std::vector<uint8_t> scratch;
   for (auto piece = pieces.rbegin(); piece != pieces.rend() && piece->until > begin_; ++piece) {
-    if (piece->object.earliest >= span_.until) continue;
+    const auto before = std::next(piece);
+    const bool may_have_untimed = before == pieces.rend() || before->object.latest < span_.until;
+    if (piece->object.earliest >= span_.until && !may_have_untimed) continue;
     TRIBUTARY_ASSIGN(const auto batches, get(*piece, std::max(piece->from, begin_), piece->until));
     for (ByteView rest = batches; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
-      if (min_timestamp(*batch, scratch) < span_.until) end_ = batch->next_offset();
+      const bool is_gap = batch->record_count() == 0 && batch->max_timestamp() < 0;
+      if (!is_gap && min_timestamp(*batch, scratch) < span_.until) end_ = batch->next_offset();
       rest = rest.subspan(batch->size());
     }
     if (end_ > begin_) return {};

@@ -18,10 +18,14 @@ Timeline Timeline::of(const SegmentListing& stored, LeaderEpoch leader) {
     if (shared.epoch <= leader && object.first < shared.until) timeline.add(object, shared);
     if (shared.until < object.next) timeline.cuts_.insert(shared.until);
   }
-  for (const Deletion& deletion : stored.deletions) {
-    const Offset until = std::min(deletion.until, lineage.shared_with(deletion.epoch).until);
-    timeline.deleted_until_ = std::max(timeline.deleted_until_, until);
-  }
+  const auto end_of = [&](const std::set<Deletion>& deletions) {
+    Offset end = 0;
+    for (const Deletion& one : deletions)
+      end = std::max(end, std::min(one.until, lineage.shared_with(one.epoch).until));
+    return end;
+  };
+  timeline.deleted_until_ = end_of(stored.deletions);
+  timeline.trimmed_until_ = end_of(stored.trims);
   timeline.index_times();
   timeline.check_invariants();
   return timeline;
@@ -59,6 +63,7 @@ void Timeline::inherit(const Timeline& earlier, const std::shared_ptr<const std:
     all.push_back(std::move(piece));
   }
   pieces_.insert(pieces_.begin(), all.begin(), all.end());
+  trimmed_until_ = std::max(trimmed_until_, std::min(earlier.trimmed_until(), until));
   epoch_starts_.insert(earlier.epoch_starts_.begin(), earlier.epoch_starts_.lower_bound(until));
   cuts_.insert(earlier.cuts_.begin(), earlier.cuts_.lower_bound(until));
   index_times();

@@ -119,9 +119,11 @@ Status store_marks(ObjectStore& store, const PartitionAddress& address, const Up
   }
   for (const OffsetRange& offsets : task.absent)
     TRIBUTARY_TRY(mark_absent(store, address, offsets, task.leader_epoch));
-  if (!task.marks) return {};
-  TRIBUTARY_TRY(keep_start_mark(store, address, listed, *task.marks));
-  return keep_tiering_mark(store, address, listed.tiering, *task.marks);
+  if (task.marks) {
+    TRIBUTARY_TRY(keep_start_mark(store, address, listed, *task.marks));
+    TRIBUTARY_TRY(keep_tiering_mark(store, address, listed.tiering, *task.marks));
+  }
+  return store_removals(store, address, task.leader_epoch, listed, task.removals);
 }
 
 // Collects the batches of one object from several reads.

@@ -55,9 +55,22 @@ Status read_shifts(const json* list, std::map<int32_t, OffsetShifts>& shifts) {
   return {};
 }
 
+Status read_former_sources(const json* list, std::vector<MirrorTopic::FormerSource>& sources) {
+  if (list == nullptr) return {};
+  if (!list->is_array()) return wrong("former_sources", "expected a list");
+  for (const json& item : *list) {
+    Fields fields(item, "former_sources");
+    MirrorTopic::FormerSource& one = sources.emplace_back();
+    TRIBUTARY_TRY(read_ancestors(fields.find("ancestors"), one.lineage));
+    TRIBUTARY_TRY(read_shifts(fields.find("shifts"), one.shifts));
+  }
+  return {};
+}
+
 Status read_origin(Fields& fields, MirrorTopic& mirror) {
   TRIBUTARY_TRY(read_ancestors(fields.find("ancestors"), mirror.ancestors));
   TRIBUTARY_TRY(read_shifts(fields.find("shifts"), mirror.shifts));
+  TRIBUTARY_TRY(read_former_sources(fields.find("former_sources"), mirror.former_sources));
   if (const json* layout = fields.find("layout")) mirror.layout = parse_layout(json_text(*layout));
   TRIBUTARY_TRY(fields.read("predecessor", mirror.predecessor));
   TRIBUTARY_TRY(fields.read("restored", mirror.is_restored));
@@ -69,15 +82,21 @@ Status read_origin(Fields& fields, MirrorTopic& mirror) {
   return fields.read("resumes", mirror.resumes);
 }
 
-void write_origin(const MirrorTopic& mirror, json& object) {
-  for (const Ancestor& one : mirror.ancestors)
+void write_lineage(const Lineage& lineage, const std::map<int32_t, OffsetShifts>& all_shifts, json& object) {
+  for (const Ancestor& one : lineage)
     object["ancestors"].push_back({{"cluster_id", one.cluster_id},
                                    {"topic", one.topic},
                                    {"topic_id", one.topic_id.to_string()},
                                    {"ends", one.ends}});
-  for (const auto& [partition, shifts] : mirror.shifts) {
+  for (const auto& [partition, shifts] : all_shifts) {
     for (const auto& [from, by] : shifts.all) object["shifts"].push_back({partition, from, by});
   }
+}
+
+void write_origin(const MirrorTopic& mirror, json& object) {
+  write_lineage(mirror.ancestors, mirror.shifts, object);
+  for (const auto& [lineage, shifts] : mirror.former_sources)
+    write_lineage(lineage, shifts, object["former_sources"].emplace_back(json::object()));
   if (!mirror.layout.steps.empty()) object["layout"] = read_json(to_json(mirror.layout));
   if (!mirror.predecessor.empty()) object["predecessor"] = mirror.predecessor;
   if (mirror.is_restored) object["restored"] = true;
@@ -155,6 +174,7 @@ Result<MirrorTopic> parse_mirror_topic(std::string_view text) {
   TRIBUTARY_TRY(fields.read("ends", mirror.ends));
   TRIBUTARY_TRY(fields.read("from_ms", mirror.from_ms));
   TRIBUTARY_TRY(fields.read("until_ms", mirror.until_ms));
+  TRIBUTARY_TRY(fields.read("include_deleted", mirror.includes_deleted));
   TRIBUTARY_TRY(fields.read("lost_ms", mirror.lost_ms));
   TRIBUTARY_TRY(fields.read("promoted_at", mirror.promoted_at));
   if (mirror.link.empty() || mirror.topic.empty()) return wrong("link, topic", "required");
@@ -177,12 +197,14 @@ std::string to_json(const MirrorTopic& mirror) {
   if (!mirror.ends.empty()) object["ends"] = mirror.ends;
   if (mirror.from_ms > 0) object["from_ms"] = mirror.from_ms;
   if (mirror.until_ms < INT64_MAX) object["until_ms"] = mirror.until_ms;
+  if (mirror.includes_deleted) object["include_deleted"] = true;
   if (mirror.lost_ms > 0) object["lost_ms"] = mirror.lost_ms;
   if (!mirror.own_id.is_zero()) object[own_id_field(mirror)] = mirror.own_id.to_string();
   if (mirror.promoted_at > 0) object["promoted_at"] = mirror.promoted_at;
   if (mirror.has_own_retention) object["own_retention"] = true;
   write_origin(mirror, object);
   std::string text = json_text(object);
+  if (text.size() > kLongestConfigValue && object.erase("former_sources") > 0) text = json_text(object);
   for (size_t kept = mirror.ancestors.size(); kept > 0 && text.size() > kLongestConfigValue; --kept) {
     object["ancestors"].erase(kept - 1);
     text = json_text(object);

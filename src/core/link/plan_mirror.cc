@@ -29,6 +29,27 @@ std::optional<std::vector<Offset>> forks_of(const MirrorTopic& record, const Pla
                      whole_lineage(planned), partitions);
 }
 
+// Each partition goes by the source with which the new one has the most in common. The mirror already has
+// those records, at the offsets that it gave them then.
+void prefer_former_sources(const MirrorTopic& record, const PlannedTopic& planned, MirrorTopic& next) {
+  constexpr size_t kMostFormerSources = 4;
+  for (const auto& [lineage, shifts] : record.former_sources) {
+    const auto common = common_ends(lineage, whole_lineage(planned), next.ends.size());
+    if (!common || lineage.front().ends.empty()) continue;
+    for (size_t i = 0; i < next.ends.size(); ++i) {
+      if ((*common)[i] <= next.ends[i]) continue;
+      const auto index = static_cast<int32_t>(i);
+      next.ends[i] = (*common)[i];
+      next.shifts[index] = shifts.contains(index) ? shifts.at(index) : OffsetShifts{};
+    }
+  }
+  auto& sources = next.former_sources;
+  sources.insert(
+      sources.begin(),
+      {descend({record.cluster_id, record.topic, record.topic_id}, record.ancestors), record.shifts});
+  if (sources.size() > kMostFormerSources) sources.pop_back();
+}
+
 // How much of a topic here stays if it becomes a mirror, and the shifts of that mirror.
 struct WayBack {
   std::vector<Offset> ends;
@@ -123,6 +144,7 @@ void Planner::mirror(const PlannedTopic& planned) {
     wanted.predecessor = fmt::format("{}/{}/{}", here_.cluster_id, planned.into, wanted.own_id.to_string());
     wanted.is_restored = false;
     wanted.shifts.clear();
+    wanted.former_sources.clear();
   }
   if (!topic || here_.is_archived(planned.into)) wanted.own_id = topic ? topic->id : Uuid{};
   const SourceTopic& there = planned.there;
@@ -297,6 +319,7 @@ void Planner::rejoin(const MirrorTopic& record, const PlannedTopic& planned,
   next.state = MirrorTopicState::kRejoining;
   next.has_own_retention |= source_.hold.has_value();
   next.ends = forks_of(record, planned, topic.partitions.size()).value();
+  prefer_former_sources(record, planned, next);
   plan_.records.emplace(planned.into, std::move(next));
 }
 

@@ -68,10 +68,22 @@ void end_step(MirrorTopic& mirror, bool exists) {
   mirror.state = mirror.state == State::kPromoting ? State::kDetaching : State::kPromoted;
 }
 
+// The records of the transactions that the mirror has aborted do not count as copied.
+void note_departure(MirrorTopic::FormerSource& source, const std::string& name, std::vector<Offset> ends,
+                    const LeadersEnds& aborted) {
+  for (int32_t partition = 0; Offset & end : ends) {
+    if (const auto some = aborted.find({name, partition}); some != aborted.end()) end -= some->second;
+    if (const auto shifts = source.shifts.find(partition++); shifts != source.shifts.end())
+      end = shifts->second.there(end);
+  }
+  source.lineage = cut(std::move(source.lineage), ends);
+}
+
 void rejoin(MirrorTopic& mirror, const std::vector<Offset>& log_ends) {
   for (size_t i = 0; i < log_ends.size(); ++i)
     mirror.shifts[static_cast<int32_t>(i)].rejoin(common_end(mirror, static_cast<int32_t>(i)), log_ends[i]);
   std::erase_if(mirror.shifts, [](const auto& one) { return one.second.all.empty(); });
+  if (mirror.shifts.empty()) mirror.former_sources.clear();
   mirror.ends.clear();
   mirror.state = State::kMirror;
 }
@@ -80,7 +92,7 @@ void rejoin(MirrorTopic& mirror, const std::vector<Offset>& log_ends) {
 
 // If a topic has been deleted, its next step does not wait for any leader.
 std::map<std::string, MirrorTopic> next_steps(const PromotionView& here, const LeadersWords& said,
-                                              const LeadersEnds& ends) {
+                                              const LeadersEnds& ends, const LeadersEnds& aborted) {
   std::map<std::string, MirrorTopic> steps;
   for_each_on_its_way(here, [&](const std::string& name, MirrorTopic mirror, const control::TopicPtr& topic) {
     const std::string done(last_word_of(mirror.state));
@@ -96,6 +108,8 @@ std::map<std::string, MirrorTopic> next_steps(const PromotionView& here, const L
     } else if (!known) {
       return;
     } else if (mirror.state == State::kRejoining) {
+      if (!mirror.former_sources.empty())
+        note_departure(mirror.former_sources.front(), name, *known, aborted);
       rejoin(mirror, *known);
     } else {
       mirror.ends = std::move(*known);

@@ -273,8 +273,10 @@ void Partition::expire_once_committed(Offset offset) {
 // DeleteRecords must work on a full disk. So an offset that cannot be stored now is stored when the log start
 // moves again.
 void Partition::note_deleted(Offset until) {
+  const bool is_new = until > deleted_until_;
   deleted_until_ = std::max(deleted_until_, until);
   (void)log_->note_deleted(deleted_until_);
+  if (is_new) notify_progress();  // the archive marks these records
 }
 
 bool Partition::advance_log_start() {

@@ -72,6 +72,7 @@ Reply post_replay(Call& call) {
   call.take("from", options.from).take("to", options.until).take("filter", options.filter);
   call.take("partitions", options.partitions, "--partition").take("keep_timestamps", options.keep_timestamps);
   call.take("partition_by", options.partition_by).take("partitioner", options.partitioner);
+  call.take("include_deleted", options.includes_deleted).take("create", options.creates);
   options.counts_matches = false;  // a search counts them in steps, and checks the caller's rights
   return call.dry_run(options.dry_run).run(ops::replay, options);
 }
@@ -80,6 +81,7 @@ Reply post_restore(Call& call) {
   ops::RestoreOptions options;
   call.take("topics", options.topics, kArgument).take("all", options.all).take("into", options.into);
   call.take("cluster", options.cluster).take("topic_id", options.topic_id);
+  call.take("include_deleted", options.includes_deleted);
   call.take("from", options.from)
       .take("to", options.until)
       .assignments("configs", options.configs, "--config");

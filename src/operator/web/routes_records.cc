@@ -42,6 +42,7 @@ ops::SearchOptions take_search(Call& call) {
       .within("offset", offset.value_or(0), 0, INT64_MAX);
   call.take("from", options.from).take("to", options.until).take("filter", options.filter);
   call.take("read_committed", options.read_committed).take("cursor", options.cursor);
+  call.take("include_deleted", options.includes_deleted);
   options.newest_first = order == "newest";
   options.offset = offset.value_or(-1);
   return options;

@@ -102,14 +102,14 @@ TEST_F(LostMarkers, CommittedOneThatTheArchiveHasInPart_IsCountedAsUnended) {
   EXPECT_EQ(part_.unended, 1);
 }
 
-TEST_F(LostMarkers, WithoutAnIndex_TheEndOfTheArchiveLeavesDoubt_ButThatOfASpanDoesNot) {
+TEST_F(LostMarkers, WithoutAnIndex_TheEndOfTheArchiveLeavesDoubt_ButASpanFindsItsMarker) {
   put({0, 1}, {record(0)});
   EXPECT_EQ(restore(), "");
   EXPECT_THAT(part_.in_doubt, testing::ElementsAre(0));
   put({1, 2}, {marker(1, true)});
-  EXPECT_EQ(restore({0, test::oclock(1) + 1}), "");
+  EXPECT_EQ(restore({0, test::oclock(1) + 1}), "1:commit");
   EXPECT_THAT(part_.in_doubt, testing::IsEmpty());
-  EXPECT_EQ(part_.unended, 1);
+  EXPECT_EQ(part_.unended, 0);
 }
 
 TEST_F(LostMarkers, LostIndex_StopsHourlyFiles) {

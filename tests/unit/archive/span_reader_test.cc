@@ -121,6 +121,13 @@ TEST_F(SpanReaderTest, RecordsThatConsumersMustNotRead_AreLeftOut) {
   EXPECT_EQ(nothing.begin(), 14) << "the next record has this offset";
 }
 
+TEST_F(SpanReaderTest, TrimmedRecords_ComeOnlyIfTheyAreAskedFor) {
+  fill(4, 3);
+  ASSERT_TRUE(delete_until(store_, kAddress, 2) && mark_trimmed(store_, kAddress, {4}));
+  EXPECT_EQ(read({}), (std::vector<Offset>{4, 6}));
+  EXPECT_EQ(read({.includes_deleted = true}), (std::vector<Offset>{0, 2, 4, 6}));
+}
+
 TEST_F(SpanReaderTest, DeletedObject_IsSkippedByTheNextAttempt) {
   fill(4, 1);
   SpanReader reader(store_, kAddress, {});

@@ -103,14 +103,13 @@ void add_restore_command(CLI::App& program, Session& session) {
       ->type_name("UUID");
   command.add_option("--into", options.into, "Name of the new topic; default: the archived name")
       ->type_name("NAME");
-  command
-      .add_option("--from", options.from,
-                  "Start at the first batch that contains a record with a timestamp at or after this time")
+  command.add_option("--from", options.from, "Restore only records with a timestamp at or after this time")
       ->type_name("TIME");
-  command
-      .add_option("--to", options.until,
-                  "Stop after the last batch that contains a record with a timestamp before this time")
+  command.add_option("--to", options.until, "Restore only records with a timestamp before this time")
       ->type_name("TIME");
+  command.add_flag(
+      "--include-deleted", options.includes_deleted,
+      "Also restore trimmed records and the values of deleted keys, and with --all deleted topics");
   add_list(command, "-c,--config", options.configs, "KEY=VALUE",
            "Setting to use instead of the archived one");
   command.add_option("-r,--replicas", options.replicas, "Replication factor; default: the cluster's default")

@@ -213,6 +213,10 @@ void add_replay_command(CLI::App& program, Session& session) {
       ->type_name("murmur2|crc32");
   command.add_flag("--keep-timestamps", options.keep_timestamps,
                    "Keep the original timestamps; retention may then delete the copies soon");
+  command.add_flag("--include-deleted", options.includes_deleted,
+                   "With --from: also copy archived records that were trimmed or compacted from the topic");
+  command.add_flag("--create", options.creates,
+                   "Create the target topic even if its name looks like a misspelling of another topic");
   command.add_option("--name", options.name, "Name of the link that copies the records; default: generated")
       ->type_name("NAME");
   command.add_flag("-w,--wait", options.wait, "Wait until all records are copied, then delete the link");

@@ -2,12 +2,15 @@ import { pathOf } from "../api/client";
 import { useResource } from "../api/resource";
 import { Timeline } from "../api/schema";
 import { setParams, useParam } from "../app/route";
+import { ChangeButton } from "../change/ChangeButton";
 import { bytes, integer, offsetRange } from "../text/format";
 import { dateTime, parseTime } from "../text/time";
+import { openDialog } from "../ui/Dialog";
 import { Empty } from "../ui/Empty";
-import { Notices } from "../ui/Notice";
+import { Notice, Notices } from "../ui/Notice";
 import { Panel } from "../ui/Panel";
 import { Brush } from "./Brush";
+import { RestoreDialog } from "./dialogs";
 import { SpanCard } from "./SpanCard";
 import { clamp, KINDS, Range, rangeOf } from "./timeline";
 import { TimelineChart } from "./TimelineChart";
@@ -55,6 +58,22 @@ function archivedSize({ is_archived, archived_bytes }: Timeline, failures: strin
   return failures.length > 0 ? "Archived size unknown" : "Nothing in the archive yet";
 }
 
+function DeletedTopic({ timeline: { topic, deleted_topic_id: id } }: { timeline: Timeline }) {
+  if (!id) return null;
+  const restore = () => openDialog(<RestoreDialog topic={topic} exists={false} topicId={id} selection={{}} />);
+  return (
+    <Notice
+      tone="warn"
+      text="A topic with this name was deleted, and the archive has its records. A restore puts them before the records that the topic has now."
+      action={
+        <ChangeButton icon="archive" onClick={restore}>
+          Restore the deleted topic
+        </ChangeButton>
+      }
+    />
+  );
+}
+
 export function TimelinePanel({ topic }: { topic: string }) {
   const resource = useResource<Timeline>(pathOf("topics", topic, "/timeline"), 15_000);
   const [from, to] = [useParam("from"), useParam("to")];
@@ -63,10 +82,13 @@ export function TimelinePanel({ topic }: { topic: string }) {
   if (!timeline || !whole) {
     return (
       <Panel title="Timeline" of={resource}>
-        {() => (
-          <Empty icon="archive" title="No records to show">
-            The timeline shows when records were written, and whether they are on disk or in the archive.
-          </Empty>
+        {(loaded) => (
+          <>
+            <DeletedTopic timeline={loaded} />
+            <Empty icon="archive" title="No records to show">
+              The timeline shows when records were written, and whether they are on disk or in the archive.
+            </Empty>
+          </>
         )}
       </Panel>
     );
@@ -83,6 +105,7 @@ export function TimelinePanel({ topic }: { topic: string }) {
       <Panel title="Timeline" detail={archivedSize(timeline, resource.failures)} of={resource}>
         {() => (
           <>
+            <DeletedTopic timeline={timeline} />
             <TimelineChart timeline={timeline} whole={whole}>
               <Brush whole={whole} span={span} onChange={choose} />
             </TimelineChart>

@@ -88,8 +88,16 @@ export function ReplayDialog({ topic, selection, origin, onSent, caution }: Repl
   const [into, setInto] = useState(origin ?? "");
   const [keepsTimes, setKeepsTimes] = useState(false);
   const [rule, setRule] = useState("");
+  const [creates, setCreates] = useState(false);
   const isLetters = origin !== undefined;
-  const body = { topic, into, ...selection, keep_timestamps: keepsTimes, ...placementOf(rule, into === origin) };
+  const body = {
+    topic,
+    into,
+    ...selection,
+    keep_timestamps: keepsTimes,
+    create: creates,
+    ...placementOf(rule, into === origin),
+  };
   return (
     <ChangeDialog
       title={isLetters ? "Send back dead-letter records" : `Replay from ${topic}`}
@@ -118,6 +126,9 @@ export function ReplayDialog({ topic, selection, origin, onSent, caution }: Repl
         <Select label="Target partition" value={rule} choices={RULES} onChange={setRule} />
       </Row>
       <Check label="Keep the original timestamps" value={keepsTimes} onChange={setKeepsTimes} />
+      {!isLetters && (
+        <Check label="Create the topic even if a similar name exists" value={creates} onChange={setCreates} />
+      )}
     </ChangeDialog>
   );
 }
@@ -125,13 +136,18 @@ export function ReplayDialog({ topic, selection, origin, onSent, caution }: Repl
 export function RestoreDialog({
   topic,
   exists,
+  topicId,
   selection: { from, to, filter },
 }: {
   topic: string;
   exists: boolean;
+  /** Of a deleted topic whose name has been taken again. */
+  topicId?: string;
   selection: Selection;
 }) {
   const [into, setInto] = useState(exists ? `${topic}.restored` : topic);
+  const [includesDeleted, setIncludesDeleted] = useState(false);
+  const body = { topics: [topic], topic_id: topicId, into, from, to, include_deleted: includesDeleted };
   return (
     <ChangeDialog
       title={`Restore ${topic}`}
@@ -150,7 +166,7 @@ export function RestoreDialog({
         Boolean(filter) &&
         "A restore ignores the filter and copies all records in the time range. To apply the filter, use Replay."
       }
-      call={into ? { method: "POST", path: "v1/restore", body: { topics: [topic], into, from, to } } : null}
+      call={into ? { method: "POST", path: "v1/restore", body } : null}
       after={() => (
         <p>
           Clients can read the records as they arrive.{" "}
@@ -166,6 +182,11 @@ export function RestoreDialog({
       )}
     >
       <TextField label="Name of the new topic" value={into} onChange={setInto} />
+      <Check
+        label="Include trimmed records and the values of deleted keys"
+        value={includesDeleted}
+        onChange={setIncludesDeleted}
+      />
     </ChangeDialog>
   );
 }

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "activity/timeline_listing.h"
-#include "archive/archived_topics.h"
+#include "archive/restores.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/ops/archives.h"
 
@@ -67,6 +67,9 @@ class TimelineReader {
     timeline_.exists = true;
     timeline_.partitions_total = topic->partitions.size();
     id_ = topic->id.to_string();
+    // A user who may not read the archive still gets the timeline.
+    const std::string displaced = has_archive_ ? displaced_by(session_, cluster_, *topic).value_or("") : "";
+    if (!displaced.empty()) timeline_.deleted_topic_id = displaced;
     topic_ = *topic;
     topic_.partitions.resize(static_cast<size_t>(rows()));
     return {};
@@ -237,6 +240,7 @@ Json to_json(const TopicTimeline& timeline) {
   return {{"topic", timeline.topic},
           {"exists", timeline.exists},
           {"is_archived", timeline.is_archived},
+          {"deleted_topic_id", or_null(timeline.deleted_topic_id)},
           {"now", timeline.now},
           {"from_time", or_null(timeline.from_time)},
           {"to_time", or_null(timeline.to_time)},

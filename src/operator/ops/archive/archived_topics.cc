@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "tributary/base/time_text.h"
+#include "tributary/link/mirror_topic.h"
 #include "tributary/ops/archives.h"
 
 namespace tributary::ops {
@@ -60,6 +61,8 @@ void add_finding(const reports::SpanFinding& found, ArchivedTopic& topic) {
   if (!found.damage.empty()) topic.damage.push_back(found.damage);
   if (!found.offsets) return;
   topic.ends.push_back(found.offsets->until);
+  topic.trimmed += found.trimmed;
+  topic.trimmed_until.push_back(found.trimmed_until);
   topic.end_times.push_back(found.latest);
   topic.offsets += found.offsets->until - found.offsets->from;
 }
@@ -71,9 +74,9 @@ Status inspect_span(Session& session, const ArchiveSource& source, ArchivedTopic
     TRIBUTARY_ASSIGN(
         const auto items,
         read_archive_contents<reports::SpanFinding>(
-            session,
-            fmt::format("{}/{}/{}/{}/{}/{}/{}", source.cluster, topic.name, topic.id, first, topic.partitions,
-                        source.lost_ms > 0 ? reports::kFromLogStart : source.from, source.until)));
+            session, fmt::format("{}/{}/{}/{}/{}/{}/{}{}", source.cluster, topic.name, topic.id, first,
+                                 topic.partitions, source.lost_ms > 0 ? reports::kFromLogStart : source.from,
+                                 source.until, source.includes_deleted ? "/deleted" : "")));
     for (const auto& item : items) add_finding(item, topic);
     if (topic.ends.size() == first)
       return fail(Errc::kCorruption, fmt::format("the broker has not reported what the archive has of {}-{}",
@@ -90,6 +93,34 @@ const StoredTopic& choose_archived(const std::vector<StoredTopic>& found) {
   return *std::ranges::max_element(found.rbegin(), found.rend(), {}, [](const StoredTopic& topic) {
     return std::pair(topic.stored_until != 0, topic.unfinished_copy_of.empty());
   });
+}
+
+// `found` has the topics of one name, the oldest first. Those before a deleted one were gone by then, too.
+std::optional<std::string> last_living(const std::vector<StoredTopic>& found, TimestampMs until) {
+  std::vector<StoredTopic> living;
+  for (const StoredTopic& one : found) {
+    if (one.deleted == 0 || one.deleted >= until) {
+      living.push_back(one);
+    } else if (one.unfinished_copy_of.empty()) {
+      living.clear();
+    }
+  }
+  if (living.empty()) return std::nullopt;
+  // A restored topic takes the place of its source, also if retention has left it no record to archive.
+  const auto record = link::parse_mirror_topic(living.back().record);
+  const bool is_restored = record && (record->link == link::kArchiveLink || record->is_restored) &&
+                           living.back().unfinished_copy_of.empty();
+  return is_restored ? living.back().id : choose_archived(living).id;
+}
+
+// A deletion may have no mark yet.
+const StoredTopic* find_displaced(const std::vector<StoredTopic>& found, const std::string& present,
+                                  TimestampMs now) {
+  constexpr TimestampMs kWeek = 7LL * 24 * 3600 * 1000;
+  const auto last = std::ranges::find_if(found.rbegin(), found.rend(), [&](const StoredTopic& one) {
+    return one.id != present && one.stored_until != 0 && one.unfinished_copy_of.empty();
+  });
+  return last != found.rend() && (last->deleted == 0 || now - last->deleted < kWeek) ? &*last : nullptr;
 }
 
 Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource& source,

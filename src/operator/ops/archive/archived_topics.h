@@ -18,6 +18,8 @@ struct ArchiveSource {
   TimestampMs complete_ms = INT64_MAX;  // the archive has all transactions that committed until then
   bool has_group_configs = false;
 
+  bool includes_deleted = false;
+
   bool has_span() const { return from > 0 || until < INT64_MAX; }
 };
 
@@ -36,6 +38,8 @@ struct ArchivedTopic {
   std::vector<Offset> ends = {};            // by partition
   std::vector<TimestampMs> end_times = {};  // of the last objects; 0: not known
   int64_t offsets = 0;                      // with those of the gaps
+  int64_t trimmed = 0;                      // offsets that are left out because they are deleted
+  std::vector<Offset> trimmed_until = {};   // by partition
   PartitionGaps gaps = {};
   std::vector<std::string> damage = {};      // of objects
   std::vector<int32_t> open_ends = {};       // partitions that have no mark where their logs ended
@@ -47,6 +51,12 @@ struct ArchivedTopic {
 
 // `found` is what the archive has of a name; not empty. Returns the topic that a restore takes by default.
 const StoredTopic& choose_archived(const std::vector<StoredTopic>& found);
+
+// Returns the id of the topic that had the name last, if it was not deleted before `until`.
+std::optional<std::string> last_living(const std::vector<StoredTopic>& found, TimestampMs until = INT64_MAX);
+// Returns the deleted topic whose name the one with the id `present` has taken in the last week, or null.
+const StoredTopic* find_displaced(const std::vector<StoredTopic>& found, const std::string& present,
+                                  TimestampMs now);
 
 // Finds the topic with this id, or else the newest one with records. Notes the other topics of that name.
 Result<ArchivedTopic> find_archived_topic(Session& session, const ArchiveSource& source,

@@ -33,25 +33,6 @@ struct LostTopics {
   }
 };
 
-// `found` has the topics of one name, the oldest first. Those before a deleted one were gone by then, too.
-// Returns null if the name had no topic when the cluster was lost.
-std::optional<std::string> last_living(const std::vector<StoredTopic>& found) {
-  std::vector<StoredTopic> living;
-  for (const StoredTopic& one : found) {
-    if (one.deleted == 0) {
-      living.push_back(one);
-    } else if (one.unfinished_copy_of.empty()) {
-      living.clear();
-    }
-  }
-  if (living.empty()) return std::nullopt;
-  // A restored topic takes the place of its source, also if retention has left it no record to archive.
-  const auto record = link::parse_mirror_topic(living.back().record);
-  const bool is_restored = record && (record->link == link::kArchiveLink || record->is_restored) &&
-                           living.back().unfinished_copy_of.empty();
-  return is_restored ? living.back().id : choose_archived(living).id;
-}
-
 // Returns the id of the topic that this one is restored from; empty if it is none of that cluster.
 Result<std::string> restored_from(Session& session, const TopicInfo& topic, const std::string& cluster) {
   TRIBUTARY_ASSIGN(const Json record, read_restore_record(session.cluster(), topic.name));

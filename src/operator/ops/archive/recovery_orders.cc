@@ -109,6 +109,18 @@ Result<std::set<std::string>> find_closed(Session& session, const std::vector<st
   return closed;
 }
 
+Result<std::map<std::string, std::string>> find_ordered(Session& session) {
+  TRIBUTARY_ASSIGN(const control::ConfigMap settings, read_broker_defaults(session));
+  std::map<std::string, std::string> ordered;
+  for (const auto& [key, value] : settings) {
+    if (!key.starts_with(link::kRecoveryConfigPrefix)) continue;
+    const auto record = link::parse_mirror_topic(value);
+    if (record && key == link::order_record_key(record->topic))
+      ordered.emplace(record->topic, record->topic_id.to_string());
+  }
+  return ordered;
+}
+
 // The record of an earlier restore into this name would look as if this one had been cancelled.
 Result<bool> store_order(Session& session, const RestoreOrder& order, const std::string& record) {
   const std::string& topic = order.into;

@@ -11,6 +11,9 @@ namespace tributary::ops {
 // Returns those of these topics that a recovery has closed.
 Result<std::set<std::string>> find_closed(Session& session, const std::vector<std::string>& topics);
 
+// Returns the ids of the archived topics that the brokers are restoring by orders, by the names here.
+Result<std::map<std::string, std::string>> find_ordered(Session& session);
+
 // `record` is that of the restore.
 Result<bool> store_order(Session& session, const RestoreOrder& order, const std::string& record);
 // Returns when no topic can get further without an operator, and reports those that need one. The result has

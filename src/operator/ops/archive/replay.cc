@@ -9,6 +9,7 @@
 #include "common/wording.h"
 #include "records/bare_letters.h"
 #include "records/filter_count.h"
+#include "records/record_samples.h"
 #include "topics/share_configs.h"
 #include "tributary/base/text.h"
 #include "tributary/base/time_text.h"
@@ -75,9 +76,27 @@ std::vector<ReplayPart> parts_of(const Spans& spans, const link::TimeSpan& times
   return parts;
 }
 
-// Says how many offsets the archive adds, because it also has records of a backed-up topic that were deleted
-// on purpose. If the topic itself has records from before the span, the replay can do without the archive.
-Status add_archived(Session& session, ReplayPlan& plan, const Spans& kept) {
+void leave_out_deleted(Session& session, const std::string& topic, const Spans& spans,
+                       std::vector<ReplayPart>& parts) {
+  int64_t deleted = 0;
+  for (ReplayPart& part : parts) {
+    const Offset first =
+        std::clamp(spans.at({topic, part.partition}).notes.trimmed_until, part.start, part.end);
+    if (first == part.start) continue;
+    deleted += first - std::exchange(part.start, first);
+    part.is_cut = false;
+    std::erase_if(part.gaps, [first](const Gap& gap) { return gap.until <= first; });
+  }
+  if (deleted > 0)
+    session.report.warn(
+        fmt::format("{} archived offsets are left out, because they were trimmed or may have deleted keys; "
+                    "--include-deleted copies them too",
+                    deleted));
+}
+
+// Says how many offsets the archive adds. If the topic itself has records from before the span, the replay
+// can do without the archive.
+Status add_archived(Session& session, const ReplayOptions& options, ReplayPlan& plan, const Spans& kept) {
   const link::TimeSpan& times = plan.definition.times;
   TRIBUTARY_ASSIGN(const Spans spans, list_spans(session.cluster(), plan.source, start_of(times),
                                                  Isolation::kReadUncommitted, Reach::kWholeArchive));
@@ -91,6 +110,7 @@ Status add_archived(Session& session, ReplayPlan& plan, const Spans& kept) {
     return {};
   }
   std::vector<ReplayPart> parts = parts_of(spans, times);
+  if (!options.includes_deleted) leave_out_deleted(session, plan.topic, spans, parts);
   int64_t added = 0;
   for (const ReplayPart& part : parts)
     added += std::max<Offset>(kept.at({plan.topic, part.partition}).span.start - part.start, 0);
@@ -104,7 +124,7 @@ Status add_archived(Session& session, ReplayPlan& plan, const Spans& kept) {
 }
 
 // If a partition does not answer, it reports that as a failure.
-Status find_parts(Session& session, ReplayPlan& plan) {
+Status find_parts(Session& session, const ReplayOptions& options, ReplayPlan& plan) {
   const link::TimeSpan& times = plan.definition.times;
   TRIBUTARY_ASSIGN(const Spans spans, list_spans(session.cluster(), plan.source, start_of(times)));
   if (!has_answered(session, spans)) return {};
@@ -112,7 +132,7 @@ Status find_parts(Session& session, ReplayPlan& plan) {
   // Without a time to begin with, the archive could add years of records.
   const auto has_forgotten = [](const auto& one) { return one.second.span.start > 0; };
   if (times.has_start() && std::ranges::any_of(spans, has_forgotten))
-    TRIBUTARY_TRY(add_archived(session, plan, spans));
+    TRIBUTARY_TRY(add_archived(session, options, plan, spans));
   for (const ReplayPart& part : plan.parts) plan.definition.offsets[part.partition] = {part.start, part.end};
   return {};
 }
@@ -153,6 +173,27 @@ Status count_matching(Session& session, const ReplayOptions& options, ReplayPlan
   return {};
 }
 
+// The brokers find the start of a time range by timestamps, so it can follow records that have none.
+void warn_of_untimed(Session& session, const ReplayPlan& plan) {
+  std::vector<BatchRange> ranges = ranges_of(plan), before = ranges;
+  OffsetList starts =
+      list_offsets(session.cluster(), plan.source, kEarliest, Isolation::kReadUncommitted, plan.reach)
+          .value_or(OffsetList{});
+  for (BatchRange& range : before) {
+    range.until = range.from;
+    const ListedOffset& start = starts[range.partition];
+    if (start.offset >= 0)
+      range.from = std::min(std::max(start.offset, start.notes.trimmed_until), range.until);
+  }
+  if (has_untimed_records(session.cluster(), before))
+    session.report.warn(
+        "records without a timestamp precede these offsets, and are not copied; a replay without --from "
+        "copies those that the topic still has");
+  if (has_untimed_records(session.cluster(), ranges))
+    session.report.warn(
+        "records without a timestamp at these offsets are copied, regardless of the time range");
+}
+
 void comment_on_parts(Session& session, const ReplayOptions& options, const ReplayPlan& plan) {
   auto stable =
       list_offsets(session.cluster(), plan.source, kLatest, Isolation::kReadCommitted).value_or(OffsetList{});
@@ -164,6 +205,7 @@ void comment_on_parts(Session& session, const ReplayOptions& options, const Repl
     if (open >= 0 && open < part.end && part.start < part.end)
       note_open_transaction(session.report, id, open);
   }
+  if (plan.definition.times.is_limited()) warn_of_untimed(session, plan);
   if (!plan.parts.empty() && plan.parts.front().matching) return;
   if (plan.definition.times.is_limited())
     session.report.note("in these offset ranges, only records with a timestamp in the time range are copied");
@@ -431,7 +473,7 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   const TopicInfo whole = plan.source.topics.front();
   plan.definition.topic_id = whole.id;
   keep_partitions(session, plan.source, options.partitions);
-  TRIBUTARY_TRY(find_parts(session, plan));
+  TRIBUTARY_TRY(find_parts(session, options, plan));
   if (session.report.failed()) return std::nullopt;
   const bool has_letters = may_have_letters(session, options.topic);
   if (has_letters) options.filter = narrowed(given.filter, fmt::format("not ({})", bare_letter_condition()));

@@ -2,12 +2,35 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "records/record_samples.h"
+#include "tributary/base/text.h"
 
 namespace tributary::ops {
 namespace {
 
 using link::PartitionBy;
+
+// Names that differ in their numbers are meant to differ.
+bool looks_misspelled(std::string name, std::string other) {
+  for (std::string* text : {&name, &other}) std::erase_if(*text, [](char c) { return c >= '0' && c <= '9'; });
+  if (name == other) return false;
+  const size_t distance = edit_distance(to_lower(name), to_lower(other)), length = other.size();
+  const bool is_swap = distance == 2 && std::ranges::is_permutation(name, other);
+  return (length >= 4 && (distance <= 1 || is_swap)) || (length >= 8 && distance <= 2);
+}
+
+Status check_new_name(Session& session, const std::string& into) {
+  TRIBUTARY_ASSIGN(const Metadata all, session.cluster().metadata(std::nullopt));
+  for (const TopicInfo& topic : all.topics) {
+    if (looks_misspelled(into, topic.name))
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("--into: there is no topic {}; did you mean {}? To create it, add --create",
+                              into, topic.name));
+  }
+  return {};
+}
 
 Result<std::optional<TopicInfo>> find_target(Session& session, const ReplayOptions& options) {
   const std::string& into = options.into;
@@ -16,6 +39,7 @@ Result<std::optional<TopicInfo>> find_target(Session& session, const ReplayOptio
   auto found = find_topic(session, into);
   if (found) return std::move(*found);
   if (found.error().code != Errc::kNotFound) return tl::unexpected(found.error());
+  if (!options.creates) TRIBUTARY_TRY(check_new_name(session, into));
   session.report.warn(fmt::format("there is no topic {} yet; the replay creates it", into));
   return std::nullopt;
 }
@@ -94,11 +118,17 @@ Result<link::Placement> choose_placement(Session& session, const ReplayOptions& 
                 fmt::format("each of the {} partitions of {} would read {} partitions, which is more than {} "
                             "pairs; replay fewer at a time with --partition, or use --partition-by source",
                             targets, options.into, ranges.size(), link::kMostReplayCopies));
+  const auto other_hash = !by_key && target && sources == targets
+                              ? compare_key_hashes(session.cluster(), source, *target)
+                              : std::nullopt;
+  const bool moves_keys = other_hash || (target && hash.unknown_in == target->name);
+  // Dead letters return to their partitions.
+  if (moves_keys && by.empty() && !has_dead_letters(session.cluster(), ranges).value_or(false))
+    return fail(Errc::kInvalidArgument,
+                (other_hash ? *other_hash : "each record would go to " + describe_key_rule(hash)) +
+                    "; choose with --partition-by key or --partition-by source");
   say_placement(session.report, options, placement, sources, hash);
-  if (!by_key && target && sources == targets) {
-    if (const auto warning = compare_key_hashes(session.cluster(), source, *target))
-      session.report.warn(*warning + "; --partition-by key rehashes the keys");
-  }
+  if (other_hash) session.report.warn(*other_hash + "; --partition-by key rehashes the keys");
   return placement;
 }
 

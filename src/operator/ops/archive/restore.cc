@@ -21,25 +21,66 @@ namespace {
 
 using RestoreOrders = std::vector<RestoreOrder>;
 
-// The topic may still exist here, with records that came after its last upload.
-Status note_later_records(Session& session, const ArchiveSource& source, const ArchivedTopic& archived) {
-  if (source.until < INT64_MAX) return {};
-  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector{archived.name}));
+// Returns the archived topic if it still exists here.
+Result<std::optional<Metadata>> find_original(Session& session, const ArchivedTopic& archived) {
+  TRIBUTARY_ASSIGN(Metadata here, session.cluster().metadata(std::vector{archived.name}));
   const TopicInfo* topic = here.find(archived.name);
-  if (topic == nullptr || topic->id.to_string() != archived.id) return {};
-  // A topic that is restored because its leaders are lost must not wait for them.
+  if (topic == nullptr || topic->id.to_string() != archived.id) return std::nullopt;
+  return here;
+}
+
+// A topic that is restored because its leaders are lost must not wait for them.
+OffsetList list_at_once(Session& session, const Metadata& topics, TimestampMs time) {
   Cluster impatient = session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
-  OffsetList starts = list_offsets(impatient, here, kEarliest).value_or(OffsetList{});
+  return list_offsets(impatient, topics, time).value_or(OffsetList{});
+}
+
+// The topic may have records that came after its last upload.
+void note_later_records(Session& session, const ArchiveSource& source, const ArchivedTopic& archived,
+                        const Metadata& here) {
+  OffsetList starts = list_at_once(session, here, source.from > 0 ? source.from : kEarliest);
+  OffsetList cuts = source.until < INT64_MAX ? list_at_once(session, here, source.until) : OffsetList{};
   int64_t later = 0;
-  for (const auto& [id, end] : list_offsets(impatient, here, kLatest).value_or(OffsetList{})) {
+  for (const auto& [id, end] : list_at_once(session, here, kLatest)) {
     const auto index = static_cast<size_t>(id.second);
     const Offset archived_end = index < archived.ends.size() ? archived.ends[index] : 0;
-    later += std::max<int64_t>(end.offset - std::max(archived_end, starts[id].offset), 0);
+    const Offset last = cuts.contains(id) && cuts[id].offset >= 0 ? cuts[id].offset : end.offset;
+    if (starts[id].offset >= 0)
+      later += std::max<int64_t>(last - std::max(archived_end, starts[id].offset), 0);
   }
   if (later > 0)
     session.report.warn(
         fmt::format("{}: {} later offsets are not in the archive, and are not restored; see 'archive status'",
                     archived.name, later));
+}
+
+// Leaders tell the archive of DeleteRecords a moment later, or when the store works again.
+Status await_trim_marks(Session& session, ArchiveSource source, const Metadata& here,
+                        ArchivedTopic& archived) {
+  const OffsetList starts = list_at_once(session, here, kEarliest);
+  const auto is_unmarked = [&](const auto& one) {
+    const auto index = static_cast<size_t>(one.first.second);
+    return index < archived.ends.size() && archived.ends[index] > 0 &&
+           std::min(one.second.deleted_until, one.second.offset) > archived.trimmed_until[index];
+  };
+  source.names_namesakes = false;
+  for (const Deadline end = session.cluster().deadline(); std::ranges::any_of(starts, is_unmarked);) {
+    if (!Cluster::pause(end))
+      return fail(
+          Errc::kBusy,
+          fmt::format("{} was trimmed, but the archive has no note of that yet; see 'archive status', or "
+                      "restore the trimmed records too with --include-deleted",
+                      archived.name));
+    TRIBUTARY_ASSIGN(archived, find_archived_topic(session, source, archived.name, archived.id));
+  }
+  return {};
+}
+
+Status compare_with_original(Session& session, const ArchiveSource& source, RestoreOrder& order) {
+  TRIBUTARY_ASSIGN(const auto original, find_original(session, order.archived));
+  if (!original) return {};
+  if (!source.includes_deleted) TRIBUTARY_TRY(await_trim_marks(session, source, *original, order.archived));
+  note_later_records(session, source, order.archived, *original);
   return {};
 }
 
@@ -97,19 +138,26 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
   std::vector<std::string> names;
   for (const auto& [topic, id] : topics) names.push_back(topic);
   TRIBUTARY_ASSIGN(const auto closed, options.all ? find_closed(session, names) : std::set<std::string>{});
+  using Ids = std::map<std::string, std::string>;
+  TRIBUTARY_ASSIGN(const Ids ordered, options.all || !options.into.empty() ? Ids{} : find_ordered(session));
   RestoreOrders orders;
   RestoreOptions one = options;
   for (const auto& [topic, id] : topics) {
-    one.topic_id = id;
-    one.sets_aside = is_held || closed.contains(topic);
+    one.topic_id = ordered.contains(topic) ? ordered.at(topic) : id;
+    one.sets_aside = is_held || closed.contains(topic) || ordered.contains(topic);
     TRIBUTARY_ASSIGN(auto order, plan_restore(session, one, source, topic));
     if (!order) {
       ++refused;
       continue;
     }
+    TRIBUTARY_TRY(compare_with_original(session, source, *order));
     const ArchivedTopic& archived = order->archived;
     report_findings(session.report, archived);
-    TRIBUTARY_TRY(note_later_records(session, source, archived));
+    if (archived.trimmed > 0 && !options.is_recovery)
+      session.report.warn(
+          fmt::format("{}: {} offsets had been deleted from the topic, and are left out; "
+                      "--include-deleted restores them too",
+                      topic, archived.trimmed));
     options.is_recovery ? report_rollback(session.report, archived) : note_expiry(session, *order);
     if (!archived.is_known_to_be_empty() || options.is_recovery) {
       orders.push_back(std::move(*order));
@@ -133,10 +181,9 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
   return orders;
 }
 
-// Somebody may have deleted the topic by mistake, so it comes back with the others.
 void note_deletion(Session& session, const RestoreOptions& options, const RestoreOrder& order) {
   const ArchivedTopic& topic = order.archived;
-  if (!options.all || (topic.deleted == 0 && !topic.is_replaced)) return;
+  if (!options.all || !options.includes_deleted || (topic.deleted == 0 && !topic.is_replaced)) return;
   session.report.warn(
       fmt::format("{0}: this topic had been deleted{1}, and {2} restored with the others; if you do not want "
                   "it, run 'tributary topic delete {0}'",
@@ -268,14 +315,14 @@ void note_written_topics(Session& session, const RestoreOptions& options, const 
   }
   if (replaced.topics.empty()) return;
   // The brokers may be replacing them already.
-  Cluster impatient = session.cluster().until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
   std::set<std::string> written;
-  for (const auto& [id, end] : list_offsets(impatient, replaced, kLatest).value_or(OffsetList{}))
+  for (const auto& [id, end] : list_at_once(session, replaced, kLatest))
     if (end.offset > 0) written.insert(id.first);
   if (!written.empty())
     session.report.warn(fmt::format(
-        "clients have written to {} since the loss; those records {} the restored records, with new offsets",
-        fmt::join(written, ", "), options.dry_run ? "would follow" : "follow"));
+        "clients have written to {} since the {}; those records {} the restored records, with new offsets",
+        fmt::join(written, ", "), options.all ? "loss" : "deletion",
+        options.dry_run ? "would follow" : "follow"));
 }
 
 // Returns the orders that the brokers have accepted.
@@ -309,6 +356,31 @@ Status end_hold_after(Session& session, const RestoreOptions& options, size_t re
   return {};
 }
 
+// A topic that an earlier command has restored keeps its source.
+Result<TopicChoice> choose_undeleted(Session& session, const ArchiveSource& source, const TopicChoice& all) {
+  TopicChoice chosen;
+  std::vector<std::string> deleted;
+  for (const auto& [name, id] : all) {
+    TRIBUTARY_ASSIGN(const auto found,
+                     read_archive_contents<StoredTopic>(session, fmt::format("{}/{}", source.cluster, name)));
+    const auto living = id.empty() && !found.empty() ? last_living(found, source.until) : id;
+    if (!living) {
+      deleted.push_back(name);
+    } else if (found.empty() || (id.empty() && *living == choose_archived(found).id)) {
+      chosen.emplace_back(name, id);
+    } else {
+      TRIBUTARY_ASSIGN(const Json record, read_restore_record(session.cluster(), name));
+      chosen.emplace_back(name, text_in(record, "cluster_id") == source.cluster ? id : *living);
+    }
+  }
+  const std::string text = fmt::format(
+      "these topics had been deleted, and are not restored unless you name them or add --include-deleted: {}",
+      fmt::join(deleted, ", "));
+  if (chosen.empty() && !deleted.empty()) session.report.failure("nothing is restored", text);
+  if (!chosen.empty() && !deleted.empty()) session.report.warn(text);
+  return chosen;
+}
+
 Result<std::vector<RestoredTopic>> restore_topics(Session& session, const RestoreOptions& options) {
   TRIBUTARY_ASSIGN(const ArchiveSource source, find_source(session, options));
   TRIBUTARY_TRY(await_last_uploads(session, source));
@@ -318,6 +390,9 @@ Result<std::vector<RestoredTopic>> restore_topics(Session& session, const Restor
   for (const std::string& name : names) {
     // Internal topics belong to each cluster.
     if (!options.all || !name.starts_with("__")) topics.emplace_back(name, options.topic_id);
+  }
+  if (options.all && !options.includes_deleted) {
+    TRIBUTARY_ASSIGN(topics, choose_undeleted(session, source, topics));
   }
   TRIBUTARY_ASSIGN(const bool is_held, options.all ? awaits_restore(session) : false);
   TRIBUTARY_ASSIGN(auto restored, restore_chosen(session, options, source, topics, is_held));
@@ -334,9 +409,8 @@ Result<std::vector<RestoredTopic>> restore_chosen(Session& session, RestoreOptio
                                                   bool is_held) {
   size_t refused = 0;
   TRIBUTARY_ASSIGN(RestoreOrders planned, plan_restores(session, options, source, topics, is_held, refused));
-  if (!options.is_recovery && !planned.empty())
-    session.report.note("a restore can also bring back records that had been trimmed or had expired");
-  options.wait |= is_held || std::ranges::any_of(planned, &RestoreOrder::sets_aside);
+  const bool sets_aside = std::ranges::any_of(planned, &RestoreOrder::sets_aside);
+  options.wait |= is_held || (options.all && sets_aside);
   // Before the topics, whose retention may depend on them.
   if (options.all && (is_held || !options.is_recovery))
     TRIBUTARY_TRY(restore_settings(session, options, source.cluster, is_held));
@@ -346,6 +420,7 @@ Result<std::vector<RestoredTopic>> restore_chosen(Session& session, RestoreOptio
   std::vector<RestoredRecords> counts;
   if (has_begun && options.wait) {
     TRIBUTARY_ASSIGN(counts, await_restores(session, options, source, orders));
+    if (sets_aside && !options.all) TRIBUTARY_TRY(settle_kept_records(session, false));
   }
   if (is_held) TRIBUTARY_TRY(end_hold_after(session, options, refused + wanted - orders.size()));
   session.report.begin_footnotes();
@@ -393,7 +468,9 @@ Result<std::vector<RestoredTopic>> restore(Session& session, const RestoreOption
     return fail(Errc::kInvalidArgument, "--into: " + *fault);
   if (std::set(options.topics.begin(), options.topics.end()).size() < options.topics.size())
     return fail(Errc::kInvalidArgument, "specify each topic only once");
-  return restore_topics(session, options);
+  RestoreOptions plain = options;
+  if (!options.all && options.into == options.topics.front()) plain.into.clear();
+  return restore_topics(session, plain);
 }
 
 }  // namespace tributary::ops

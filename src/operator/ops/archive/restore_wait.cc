@@ -27,13 +27,17 @@ bool is_cancelled(Cluster& cluster, const RestoreOrder& order) {
   return record && record->is_null();
 }
 
-void report_aborted(Report& report, const PartitionId& id, const wire::ArchiveNotes& notes) {
+void report_notes(Report& report, const PartitionId& id, const wire::ArchiveNotes& notes) {
   constexpr size_t kShown = 10;
   const std::string partition = fmt::format("{} partition {}", id.first, id.second);
   if (notes.unended > 0)
     report.note(
         fmt::format("{}: transactions that were still open where the restored records end are aborted: {}",
                     partition, notes.unended));
+  if (notes.untimed > 0)
+    report.warn(fmt::format(
+        "{}: {} records have no timestamp; they are restored because they may be of this time range",
+        partition, notes.untimed));
   if (notes.in_doubt.empty()) return;
   const auto shown = std::span(notes.in_doubt).first(std::min(notes.in_doubt.size(), kShown));
   report.failure(
@@ -134,7 +138,7 @@ Result<RestoredRecords> count_restored(Session& session, RestoreOrder& order) {
       session.report.failure(fmt::format("{}-{}", id.first, id.second),
                              fmt::format("the restore ended at offset {} instead of {}; see 'archive status'",
                                          end.offset, planned));
-    report_aborted(session.report, id, end.notes);
+    report_notes(session.report, id, end.notes);
     records.last_commit_ms = std::max(records.last_commit_ms, end.notes.last_commit_ms);
     records.transactions_in_doubt += std::ssize(end.notes.in_doubt);
     const bool is_counted = end.notes.restored_records >= 0;

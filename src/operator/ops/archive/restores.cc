@@ -40,6 +40,7 @@ std::string record_of(const RestoreOrder& order, const ArchiveSource& source, li
   record.from_ms = source.from;
   record.until_ms = source.until;
   record.lost_ms = source.lost_ms;
+  record.includes_deleted = source.includes_deleted;
   record.own_id = order.id;
   record.layout = link::parse_layout(archived.layout);
   if (const auto before = link::parse_mirror_topic(archived.record)) {
@@ -74,6 +75,12 @@ Result<bool> becomes_mirror(Session& session, const RestoreOrder& order) {
   return false;
 }
 
+bool has_same_records(const Json& record, const ArchiveSource& source) {
+  return record.value("from_ms", TimestampMs{0}) == source.from &&
+         record.value("until_ms", TimestampMs{INT64_MAX}) == source.until &&
+         record.value("include_deleted", false) == source.includes_deleted;
+}
+
 // Returns how far an earlier command has brought the restore of `name` into the existing topic. Null: that
 // topic has other records.
 std::optional<Stage> earlier_stage(const Json& record, const RestoreOptions& options,
@@ -84,9 +91,8 @@ std::optional<Stage> earlier_stage(const Json& record, const RestoreOptions& opt
       (!options.topic_id.empty() && text_in(record, "topic_id") != options.topic_id))
     return std::nullopt;
   if (text_in(record, "state") == "paused") return Stage::kCreated;
-  const bool is_same = text_in(record, "restored_id") == existing.id.to_string() &&
-                       record.value("from_ms", TimestampMs{0}) == source.from &&
-                       record.value("until_ms", TimestampMs{INT64_MAX}) == source.until;
+  const bool is_same =
+      text_in(record, "restored_id") == existing.id.to_string() && has_same_records(record, source);
   if (!is_same) return std::nullopt;
   return text_in(record, "state") == "promoted" ? Stage::kDone : Stage::kRunning;
 }
@@ -179,9 +185,7 @@ Result<bool> join_twin(Session& session, const ArchiveSource& source, RestoreOrd
     if (topic && !record.is_null() && text_in(record, "restored_id") == topic->id.to_string()) break;
   } while (Cluster::pause(end));
   const bool is_same = !record.is_null() && !order.id.is_zero() &&
-                       text_in(record, "topic_id") == order.archived.id &&
-                       record.value("from_ms", TimestampMs{0}) == source.from &&
-                       record.value("until_ms", TimestampMs{INT64_MAX}) == source.until;
+                       text_in(record, "topic_id") == order.archived.id && has_same_records(record, source);
   if (is_same && text_in(record, "state") != "paused") order.stage = Stage::kRunning;
   if (!is_same) refuse_existing(session, order.into, record);
   return is_same;
@@ -286,6 +290,7 @@ Result<ArchiveSource> find_source(Session& session, const RestoreOptions& option
     TRIBUTARY_ASSIGN(until, parse_typed_time(options.until, now));
   }
   ArchiveSource source{"", from.value_or(0), until.value_or(INT64_MAX)};
+  source.includes_deleted = options.includes_deleted;
   if (source.until <= source.from) return fail(Errc::kInvalidArgument, "--to must be later than --from");
   if (from || until) session.report.note("the time range is " + describe_span(from, until, now));
   TRIBUTARY_ASSIGN(source.cluster, archiving_cluster(session, options.cluster));
@@ -308,6 +313,20 @@ Result<Json> read_restore_record(Cluster& cluster, const std::string& topic) {
   return record && record->link == link::kArchiveLink ? read_json<Json>(to_json(*record)) : Json();
 }
 
+// A mirror or a restored topic has its name for a reason.
+Result<std::string> displaced_by(Session& session, const std::string& cluster, const TopicInfo& here,
+                                 const std::string& id) {
+  TRIBUTARY_ASSIGN(const std::string text, read_config(session.cluster(), {ConfigResource::Type::kBroker, ""},
+                                                       mirror_key(here.name)));
+  const auto record = link::parse_mirror_topic(text);
+  if ((record && record->describes(here.id)) || id == here.id.to_string()) return "";
+  TRIBUTARY_ASSIGN(const auto found,
+                   read_archive_contents<StoredTopic>(session, fmt::format("{}/{}", cluster, here.name)));
+  if (!id.empty()) return std::ranges::count(found, id, &StoredTopic::id) > 0 ? id : "";
+  const StoredTopic* displaced = find_displaced(found, here.id.to_string(), session.now());
+  return displaced == nullptr ? "" : displaced->id;
+}
+
 Result<std::optional<RestoreOrder>> plan_restore(Session& session, const RestoreOptions& options,
                                                  const ArchiveSource& source, const std::string& topic) {
   TRIBUTARY_ASSIGN(const auto overrides, parse_assignments(options.configs, ConfigOperation::kSet));
@@ -326,7 +345,16 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
     TRIBUTARY_ASSIGN(const bool is_unused, may_replace && !options.sets_aside
                                                ? are_unused_declared(session, existing)
                                                : may_replace);
-    if (!stage && !is_unused) return refuse_existing(session, order.into, record);
+    if (!stage && !is_unused) {
+      const bool may_displace =
+          !options.all && !options.sets_aside && order.into == topic && source.cluster == existing.cluster_id;
+      RestoreOptions aside = options;
+      aside.sets_aside = true;
+      TRIBUTARY_ASSIGN(aside.topic_id,
+                       may_displace ? displaced_by(session, source.cluster, *here, options.topic_id) : "");
+      if (aside.topic_id.empty()) return refuse_existing(session, order.into, record);
+      return plan_restore(session, aside, source, topic);
+    }
     if (is_unused) {
       order.replaces = existing;
       if (order.replicas < 0) order.replicas = static_cast<int16_t>(here->replication_factor());
@@ -383,6 +411,7 @@ Result<bool> begin_restore(Session& session, const RestoreOptions& options, cons
       TRIBUTARY_ASSIGN(auto again, plan_restore(session, same, source, order.archived.name));
       if (!again) return false;
       order = std::move(*again);
+      if (order.sets_aside) return begin_by_order(session, options, source, order);
       if (order.stage > Stage::kCreated) return true;
     }
   }

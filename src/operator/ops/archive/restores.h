@@ -37,6 +37,10 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
 // Returns false if a broker has refused, which is reported then. The brokers go on after this has returned.
 Result<bool> begin_restore(Session& session, const RestoreOptions& options, const ArchiveSource& source,
                            RestoreOrder& order);
+// A client may have created `here` with the name of a deleted topic. Returns the id of that one in the
+// archive of this cluster, which is `id` if that is not empty. Returns an empty text if there is none.
+Result<std::string> displaced_by(Session& session, const std::string& cluster, const TopicInfo& here,
+                                 const std::string& id = {});
 // Reports the gaps and damaged objects that the plan has found.
 void report_findings(Report& report, const ArchivedTopic& topic);
 

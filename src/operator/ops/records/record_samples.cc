@@ -25,7 +25,7 @@ bool sample_records(Cluster& cluster, const BatchRange& range, Visit visit) {
     const link::RecordSelector::Selection all{
         .from = range.from, .inflated_limit = kInflatedLimit, .until = range.until};
     if (batch->is_control() || !selector.select(*batch, all)) continue;
-    for (const wire::RecordView& record : selector.kept()) visit(record);
+    for (const wire::RecordView& record : selector.kept()) visit(*batch, record);
     has_read = true;
   }
   return has_read;
@@ -36,13 +36,12 @@ BatchRange end_of_range(BatchRange range) {
   return range;
 }
 
-}  // namespace
-
-std::optional<bool> has_dead_letters(Cluster& cluster, const std::vector<BatchRange>& ranges) {
+// Looks at the first and the last records of the ranges. Returns null if none of them can be read now.
+template <typename Matches>
+std::optional<bool> has_sample(Cluster& cluster, const std::vector<BatchRange>& ranges, Matches matches) {
   bool has_found = false, has_read = false;
-  const auto look = [&](const wire::RecordView& record) {
-    has_found =
-        has_found || link::is_dead_letter(wire::decode_headers(record).value_or(std::vector<wire::Header>{}));
+  const auto look = [&](const wire::BatchView& batch, const wire::RecordView& record) {
+    has_found = has_found || matches(batch, record);
   };
   size_t sampled = 0;
   for (const BatchRange& range : ranges) {
@@ -52,6 +51,21 @@ std::optional<bool> has_dead_letters(Cluster& cluster, const std::vector<BatchRa
     if (++sampled == kMostSampledPartitions || has_found) break;
   }
   return has_read || sampled == 0 ? std::optional(has_found) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<bool> has_dead_letters(Cluster& cluster, const std::vector<BatchRange>& ranges) {
+  return has_sample(cluster, ranges, [](const wire::BatchView&, const wire::RecordView& record) {
+    return link::is_dead_letter(wire::decode_headers(record).value_or(std::vector<wire::Header>{}));
+  });
+}
+
+bool has_untimed_records(Cluster& cluster, const std::vector<BatchRange>& ranges) {
+  const auto is_untimed = [](const wire::BatchView& batch, const wire::RecordView& record) {
+    return wire::timestamp_of(batch, record) == kNoTimestamp;
+  };
+  return has_sample(cluster, ranges, is_untimed).value_or(false);
 }
 
 KeyHash find_key_hash(Cluster& cluster, const TopicInfo& topic) {
@@ -69,7 +83,7 @@ KeyHash find_key_hash(Cluster& cluster, const TopicInfo& topic) {
     if (start == starts.end() || start->second.offset < 0 || start->second.offset >= end.offset) continue;
     const int32_t index = id.second;
     const BatchRange range{id, topic.find(index)->leader, start->second.offset, end.offset};
-    sample_records(cluster, end_of_range(range), [&](const wire::RecordView& record) {
+    sample_records(cluster, end_of_range(range), [&](const wire::BatchView&, const wire::RecordView& record) {
       const auto murmur2 = link::partition_of_key(record.key, link::PartitionBy::kMurmur2, count),
                  crc32 = link::partition_of_key(record.key, link::PartitionBy::kCrc32, count);
       if (!crc32 || crc32 == murmur2) return;

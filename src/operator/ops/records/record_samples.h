@@ -9,6 +9,8 @@ namespace tributary::ops {
 // Returns whether there are dead letters among the first and the last records of these ranges. Null: none of
 // them can be read now.
 std::optional<bool> has_dead_letters(Cluster& cluster, const std::vector<BatchRange>& ranges);
+// The same for records without a timestamp.
+bool has_untimed_records(Cluster& cluster, const std::vector<BatchRange>& ranges);
 
 struct KeyHash {
   link::PartitionBy hash = link::PartitionBy::kMurmur2;

@@ -60,6 +60,9 @@ ScanLeaders::Offsets ScanLeaders::offsets_at(const std::vector<int32_t>& partiti
     asked.topics.push_back(led);
     const auto listed =
         list_offsets(cluster_, asked, time, isolation, time == kLatest ? Reach::kTopic : options_.reach);
+    OffsetList starts;
+    if (listed && time >= 0 && options_.reach == Reach::kWholeArchive && !options_.includes_deleted)
+      starts = list_offsets(cluster_, asked, kEarliest, isolation, options_.reach).value_or(OffsetList{});
     if (!listed) failed_.emplace(leader, listed.error());
     for (const PartitionInfo& partition : led.partitions) {
       const auto offset = listed.and_then([&](const OffsetList& list) -> Result<Offset> {
@@ -67,7 +70,8 @@ ScanLeaders::Offsets ScanLeaders::offsets_at(const std::vector<int32_t>& partiti
         if (one.error != wire::ErrorCode::kNone)
           return fail(Errc::kBusy, describe(one.error, one.notes.fault));
         if (time >= 0 && !one.notes.fault.empty()) archive_faults_.emplace(partition.index, one.notes.fault);
-        return one.offset;
+        const PartitionId id{topic_.name, partition.index};
+        return one.offset < 0 ? one.offset : std::max(one.offset, starts[id].notes.trimmed_until);
       });
       offsets.emplace(partition.index, offset);
     }

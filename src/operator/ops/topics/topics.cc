@@ -114,6 +114,9 @@ Status ask_leaders(Cluster& cluster, const Metadata& topics, wire::ListOffsetsRe
         const auto notes = wire::find_archive_notes(partition.unknown_tags);
         offsets[id] = {partition.error_code, partition.offset, notes.has_value(),
                        notes.value_or(wire::ArchiveNotes{})};
+        const auto deleted = wire::find_own_tag(partition.unknown_tags, wire::kDeletedTag);
+        if (deleted && deleted->size() == sizeof(Offset))
+          offsets[id].deleted_until = load_be<Offset>(deleted->data());
         // The broker has repeated its requests to the store already.
         if (is_worth_a_retry(partition.error_code) && !notes) again.insert(id);
       }

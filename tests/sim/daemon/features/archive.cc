@@ -74,7 +74,7 @@ class Restores final : public Workload {
     expect_restored_lines("doomed", "a\nb\n");
   }
 
-  // Transactions that had not ended then count as aborted.
+  // It has exactly the committed records before the time.
   void restore_span() {
     const TimestampMs until =
         wall_ms() -
@@ -87,15 +87,16 @@ class Restores final : public Workload {
           const auto contents = read_topics(day_.region, {"span"});
           Complaint complaint = contents ? "" : contents.error().message;
           for (int32_t index = 0; complaint.empty() && index < std::ssize(contents->at("span")); ++index) {
+            for (const Seen& seen : contents->at("span")[static_cast<size_t>(index)])
+              if (seen.timestamp >= until)
+                found("changed", "the restored span has a later record at offset {}", seen.offset);
             complaint =
                 day_.ledger.check_log({"the restored span",
                                        {"orders", index},
                                        contents->at("span")[static_cast<size_t>(index)],
                                        0,
                                        INT64_MAX,
-                                       [until](const Record& record) {
-                                         return record.timestamp >= until || record.transaction != nullptr;
-                                       }});
+                                       [until](const Record& record) { return record.timestamp >= until; }});
           }
           return complaint;
         },
@@ -134,9 +135,23 @@ class Restores final : public Workload {
     day_.insist(cluster, "topic delete {} --if-exists", target);
   }
 
+  void expect_nothing_deleted(const Partition& partition, const std::string& reader,
+                              const std::vector<Seen>& records) const {
+    if (!records.empty() && records.front().offset < day_.ledger.trimmed_until(partition))
+      found("changed", "{} has the trimmed offset {}", reader, records.front().offset);
+    if (!day_.ledger.topic(partition.first).is_compacted) return;
+    std::set<std::string> with_values;
+    for (const Seen& seen : records) {
+      if (seen.value) with_values.insert(seen.key);
+      if (!seen.value && with_values.contains(seen.key))
+        found("changed", "{} has a value that the tombstone at offset {} has deleted", reader, seen.offset);
+    }
+  }
+
   // The marker of a producer's last transaction may come after the last object.
   Complaint check(const Partition& partition, const std::string& reader, const std::vector<Seen>& records,
                   bool is_whole) {
+    if (is_whole) expect_nothing_deleted(partition, reader, records);
     if (is_whole) return day_.ledger.check_log({reader, partition, records});
     const Offset end = records.empty() ? 0 : records.back().offset + 1;
     std::map<std::string, const Transaction*> last;

@@ -40,17 +40,18 @@ void backed_up(Site& site) {
   fill_hours(site, "orders", 4, 1);
   site.tool("topic trim-prefix orders -o end --no-confirm");
   EVENTUALLY(progress_has(",400,"));
-  says(site.attempt("restore orders --into whole --wait"), 0, {"restored 400 records"});
+  says(site.attempt("restore orders --into whole --wait --include-deleted"), 0, {"restored 400 records"});
   for (const int number : {0, 3}) lose(objects_of_hour("orders", number, 1));
   Words gaps = {"partition 1", "offsets 0 to 99", "offsets 300 to 399"};
   for (const char* line : {"replay orders --into again --from -2d --wait",
                            "restore orders --into rest --dry-run", "restore orders --into early"})
-    says(site.attempt("{}", line), 1, gaps);
+    says(site.attempt("{} --include-deleted", line), 1, gaps);
   gaps.emplace_back("restored 200 records; 200 offsets are missing");
-  says(site.attempt("restore orders --into rest --wait"), 1, gaps);
+  says(site.attempt("restore orders --into rest --wait --include-deleted"), 1, gaps);
   site.expect_records("rest", Range{100, 300}, 1);
   EXPECT(site.count_logs_with("offsets 300 to 399, so the restored topic rest") > 0);
-  site.tool("restore orders --into part --from {} --to {} --wait", hour(1) + 1, hour(2) + 1);
+  site.tool("restore orders --into part --include-deleted --from {} --to {} --wait", hour(1) + 1,
+            hour(2) + 1);
 }
 
 void links(Site& site) {

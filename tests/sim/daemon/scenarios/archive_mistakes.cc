@@ -14,7 +14,7 @@ void uploads_come_before_deletions(Site& site) {
   site.tool("topic create trimmed -p 1");
   site.produce("trimmed", Range{0, 100});
   site.tool("topic trim-prefix trimmed -o 50 --no-confirm");
-  says(site.attempt("restore trimmed --into copy --wait"), 0, {"restored 100 records"});
+  says(site.attempt("restore trimmed --into copy --wait --include-deleted"), 0, {"restored 100 records"});
 }
 
 void followers_keep_what_waits(Site& site) {

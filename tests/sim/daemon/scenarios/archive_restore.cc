@@ -43,7 +43,8 @@ void deleted_topics(Site& site) {
   site.start_alone();
   EVENTUALLY(!keys_with({"/payments/", "/gone-"}).empty());
   EXPECT(keys_with({"/gone-"}).size() == 2);
-  says(site.attempt("restore --all"), 0,
+  says(site.attempt("restore --all"), 1, {"had been deleted", "orders, payments"});
+  says(site.attempt("restore --all --include-deleted"), 0,
        {"orders: this topic had been deleted", "payments: this topic had been deleted"});
 }
 

@@ -130,9 +130,8 @@ void span_ends_in_a_transaction(Site& site) {
   Teller one(site, "one");
   for (const int number : {1, 2}) one.send("orders", number, "key", 2).commit();
   wait_for_upload("orders", 4);
-  says(site.attempt("restore orders --into copy --to {} --wait", hour(23)), 0,
-       {"are aborted: 1", "restored 1 records"});
-  expect_values(site, "copy", {1});
+  says(site.attempt("restore orders --into copy --to {} --wait", hour(23)), 0, {"restored 2 records"});
+  expect_values(site, "copy", {1, 2});
 }
 
 // The records have left the disks as committed ones. The transaction then hangs, and is aborted.

@@ -124,7 +124,7 @@ void flow_stops_reading_the_archive(Site& site) {
   eu.produce("orders", Range{0, 100});
   centre.expect_records("eu.orders", Range{0, 100});
   eu.tool("topic trim-prefix orders -o 60 --no-confirm");
-  EXPECT(says(eu.attempt("restore orders --into again --dry-run"), 0, {"had been trimmed"}));
+  EXPECT(says(eu.attempt("restore orders --into again --dry-run"), 0, {"had been deleted from the topic"}));
   platform.link()["flows"][1].erase("archive");
   EXPECT(says(platform.run("apply"), 1, {"this would delete records of eu.orders"}));
   EXPECT(centre.partition("eu.orders").start == 0);

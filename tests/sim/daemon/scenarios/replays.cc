@@ -214,6 +214,10 @@ void rules(Site& site) {
   again["headers"] = Json::parse(R"([{"key": "__connect.errors.topic", "value": "orders"},
                                      {"key": "__connect.errors.partition", "value": "5"}])");
   EXPECT(post(site, "orders", "records", again).at("result").at("partition") == 5);
+  for (const char* typo : {"order", "odrers", "Orders"})
+    says(site.attempt("replay single --into {}", typo), 2, {"did you mean orders", "--create"});
+  replay(site, "single", "order", "--create");
+  replay(site, "single", "same2");
   says(site.attempt("replay single --into java --partition-by luck"), 2, {"headers, source or key"});
 }
 
@@ -222,8 +226,10 @@ void hashes_that_do_not_fit(Site& site) {
   write_keys(site, "kcat2", keys_by_crc32(6));
   write_keys(site, "other", keys_in_turn(6, 0, 60));
   const auto expect_warning = [&](const char* source, const char* target, std::string_view warning) {
-    for (const std::string& said : {site.attempt("replay {} --into {} --dry-run", source, target).errors,
-                                    try_to_send(site, source, target, "a").dump()})
+    const Outcome dry = site.attempt("replay {} --into {} --dry-run", source, target);
+    EXPECT((dry.code == 0) == warning.empty());
+    site.tool("replay {} --into {} --dry-run --partition-by key", source, target);
+    for (const std::string& said : {dry.errors, try_to_send(site, source, target, "a").dump()})
       EXPECT(has(said, warning) && has(said, "may go to a different partition") == !warning.empty());
   };
   expect_warning("single", "other", "no known hash matches the newest records of other");

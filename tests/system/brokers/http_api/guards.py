@@ -129,7 +129,9 @@ def expect_own_right_for_archive(cluster: Cluster, anna: Api) -> None:
     assert all(one["offset"] >= 100 for one in anna.ask("POST topics/orders/search", **since, cursor=cursor)["records"])
     anna.refuses(404, "no record", "GET topics/orders/field", partition=0, offset=0)
     cluster.tool("acl", "add", "anna", "--topic", "@archive:orders", "--operation", "read")
-    eventually("she reads the archive", lambda: [one["offset"] for one in anna.ask("POST topics/orders/search", **since)["records"]] == [0])
+    trimmed = {**since, "include_deleted": True}
+    eventually("she reads the archive", lambda: [one["offset"] for one in anna.ask("POST topics/orders/search", **trimmed)["records"]] == [0])
+    assert anna.ask("POST topics/orders/search", **since)["records"][0]["offset"] == 100
 
 
 def without_logins(cluster: Cluster) -> None:

@@ -14,7 +14,7 @@ async function createArchived(cluster, topic) {
 }
 
 export async function setUp(stage) {
-  const store = await stage.store("orders|lost|torn");
+  const store = await stage.store("orders|lost|torn|taken");
   const cluster = await startCluster(stage, store);
   const bucket = `${store["tributary.archive.s3.endpoint"]}/${store["tributary.archive.s3.bucket"]}`;
   return { cluster, store, bucket, timeOf: await createArchived(cluster, "orders") };
@@ -115,5 +115,17 @@ export const tests = {
       after: range(0, COUNT).map(order),
       undo: () => cluster.tool("topic", "delete", "found"),
     });
+  },
+
+  async "restores a deleted topic whose name was taken again"({ cluster, open }) {
+    await createArchived(cluster, "taken");
+    await cluster.tool("topic", "delete", "taken");
+    await cluster.createTopic("taken");
+    await cluster.produce("taken", [order(COUNT)]);
+    const page = await open(cluster.url("archive/taken"));
+    await press(page, "Restore the deleted topic");
+    await shows(dialog(page), "would follow the restored records");
+    await press(dialog(page), "Restore");
+    await becomes(() => cluster.values("taken").catch(() => null), range(0, COUNT + 1).map(order));
   },
 };

@@ -1,0 +1,235 @@
+// What was deleted stays deleted in restores, replays and tiered reads, and a restore has exactly the records
+// that were asked for.
+#include "scenarios/archived.h"
+#include "scenarios/clients.h"
+#include "scenarios/platform.h"
+
+namespace tributary::sim::daemon::archive_erasure {
+namespace {
+
+void back_up(Site& site, int hours, const char* options = "") {
+  use_bucket(site, "orders,__consumer_offsets");
+  site.start_alone();
+  create_filled(site, "orders", hours, options);
+}
+
+Words restored(Site& site, const std::string& into, const std::string& options = "") {
+  site.tool("restore orders --into {} --wait {}", into, options);
+  return lines_of(site.tool("consume {} -o :end --read-committed", into));
+}
+
+Words replayed(Site& site, const std::string& into, const std::string& options = "") {
+  site.tool("replay orders --into {} --from 2000-01-01 --wait {}", into, options);
+  return site.read(into);
+}
+
+int counted(Site& site, Json options) {
+  options["mode"] = "count";
+  return Json::parse(ask_admin_port(site, 1, "POST", "/v1/topics/orders/search", options)).at("matched");
+}
+
+void trimmed_records(Site& site) {
+  back_up(site, 3);
+  for (const int offset : {50, 160}) site.tool("topic trim-prefix orders -o {} --no-confirm", offset);
+  says(site.attempt("restore orders --into copy --dry-run"), 0, {"160 offsets", "--include-deleted"});
+  EXPECT(restored(site, "copy") == Words(Range{160, 300}));
+  EXPECT(restored(site, "whole", "--include-deleted") == Words(Range{0, 300}));
+  EXPECT(replayed(site, "again") == Words(Range{160, 300}));
+  EXPECT(replayed(site, "everything", "--include-deleted") == Words(Range{0, 300}));
+  EXPECT(counted(site, {{"from", "2000-01-01"}}) == 140);
+  EXPECT(counted(site, {{"from", "2000-01-01"}, {"include_deleted", true}}) == 300);
+  EVENTUALLY(keys_with({"/orders/", "/trimmed-"}).size() == 1);
+  // A restored topic inherits what the archive has of the deleted one.
+  site.tool("topic delete orders");
+  site.tool("restore orders --wait");
+  wait_for_upload("orders", 300);
+  EXPECT(restored(site, "later") == Words(Range{160, 300}));
+  EXPECT(replayed(site, "third") == Words(Range{160, 300}));
+}
+
+void trimmed_while_the_store_fails(Site& site) {
+  back_up(site, 2);
+  deny("PUT", "/trimmed-");
+  site.tool("topic trim-prefix orders -o 100 --no-confirm");
+  says(site.attempt("restore orders --into copy --timeout 3s"), 1, {"was trimmed"});
+  site.stop({1});
+  admit_all();
+  site.start_alone();
+  EXPECT(restored(site, "copy") == Words(Range{100, 200}));
+}
+
+void purged_by_retention(Site& site) {
+  back_up(site, 2);
+  site.tool("topic alter-config orders --set retention.ms=1");
+  leave_disks(site, "orders", 200);
+  EXPECT(restored(site, "expired") == Words(Range{0, 200}));
+  site.tool("topic alter-config orders --delete retention.ms");
+  write_hour(site, "orders", 2);
+  wait_for_upload("orders", 300);
+  EXPECT(restored(site, "copy") == Words(Range{200, 300}));
+  EXPECT(replayed(site, "again") == Words(Range{200, 300}));
+  EXPECT(restored(site, "whole", "--include-deleted") == Words(Range{0, 300}));
+}
+
+void raised_retention_keeps_the_backup(Site& site) {
+  back_up(site, 2, "-c retention.ms=1");
+  leave_disks(site, "orders", 200);
+  site.tool("topic alter-config orders --set retention.ms=-1");
+  os::sleep(2 * kSecond);
+  EXPECT(restored(site, "copy") == Words(Range{0, 200}));
+}
+
+// Hour 0 was a day ago, so a retention of 22.5 hours keeps only hour 2.
+void tiered_retention_is_raised(Site& site) {
+  use_bucket(site, "orders,clicks");
+  site.start_alone();
+  for (const char* topic : {"orders", "clicks"}) create_tiered(site, topic, 3);
+  site.tool("topic alter-config clicks --set retention.ms={}", 45 * 1'800'000);
+  site.stop({1});
+  site.start_alone();
+  site.tool("topic alter-config orders --set retention.ms={}", 45 * 1'800'000);
+  deny("PUT", "/0/");
+  site.tool("topic alter-config orders clicks --set retention.ms=-1");
+  for (int round = 0; round < 2; ++round) {
+    for (const char* topic : {"orders", "clicks"}) EXPECT(site.read(topic) == Words(Range{200, 300}));
+    admit_all();
+    os::sleep(20 * kSecond);
+    site.stop({1});
+    site.start_alone();
+  }
+  EXPECT(restored(site, "copy") == Words(Range{200, 300}));
+  site.tool("restore clicks --into history --wait");
+  EXPECT(site.read("history") == Words(Range{0, 300}));
+}
+
+void send_tombstone(const Handle& producer, std::string_view key, TimestampMs time) {
+  EXPECT(rd_kafka_producev(producer.get(), RD_KAFKA_VTYPE_TOPIC, "orders", RD_KAFKA_VTYPE_KEY, key.data(),
+                           key.size(), RD_KAFKA_VTYPE_TIMESTAMP, time, RD_KAFKA_VTYPE_END) == 0);
+  EXPECT(rd_kafka_flush(producer.get(), 10'000) == 0);
+}
+
+void deleted_keys(Site& site) {
+  back_up(site, 0, "-c cleanup.policy=compact");
+  std::string lines;
+  for (const char* key : {"erased", "kept", "back", "aborted", "committed"})
+    lines += fmt::format("{} {} <{}>\n", hour(1), key, key);
+  site.feed(lines).tool(R"(produce orders -f '%d %k %v\n')");
+  wait_for_upload("orders", 5);
+  const Handle plain = open_client(RD_KAFKA_PRODUCER, site, 1);
+  for (const char* key : {"erased", "back"}) send_tombstone(plain, key, hour(3));
+  site.feed("back <again>\n").tool(R"(produce orders -f '%k %v\n')");
+  const Handle teller = open_client(RD_KAFKA_PRODUCER, site, 1, {{"transactional.id", "teller"}});
+  EXPECT(rd_kafka_init_transactions(teller.get(), 30'000) == nullptr);
+  for (const std::string_view key : {"aborted", "committed"}) {
+    EXPECT(rd_kafka_begin_transaction(teller.get()) == nullptr);
+    send_tombstone(teller, key, hour(3));
+    EXPECT((key == "aborted" ? rd_kafka_abort_transaction : rd_kafka_commit_transaction)(teller.get(),
+                                                                                         30'000) == nullptr);
+  }
+  wait_for_upload("orders", 12);
+  const auto values = [&](const std::string& into, const std::string& options) {
+    Words all = restored(site, into, options);
+    std::erase_if(all, [](const std::string& value) { return !value.starts_with('<'); });
+    return all;
+  };
+  EXPECT(values("copy", "-c cleanup.policy=delete") == Words{"<kept>", "<aborted>", "<again>"});
+  EXPECT(values("whole", "--include-deleted").size() == 6);
+  EXPECT(values("before", fmt::format("--to {}", hour(2))).size() == 5);
+}
+
+void exact_time_range(Site& site) {
+  back_up(site, 0);
+  const Handle producer =
+      open_client(RD_KAFKA_PRODUCER, site, 1, {{"linger.ms", "1000"}, {"compression.type", "lz4"}});
+  for (const Ids& batch : {Ids{1, 3, 9}, Ids{8, 7}, Ids{2, 4, 6}}) {
+    for (const int number : batch)
+      send_record(producer, {"orders", 0}, {}, std::to_string(number), hour(number));
+    EXPECT(rd_kafka_flush(producer.get(), 10'000) == 0);
+  }
+  wait_for_upload("orders", 8);
+  says(site.attempt("restore orders --into span --from {} --to {} --wait", hour(3), hour(6)), 0,
+       {"restored 2 records"});
+  EXPECT(site.read("span") == Words{"3", "4"});
+  EXPECT(counted(site, {{"from", std::to_string(hour(3))}, {"to", std::to_string(hour(6))}}) == 2);
+}
+
+// The markers have the time of the commit, which is after the time range.
+void transactions_end_after_the_range(Site& site) {
+  back_up(site, 0);
+  Teller good(site, "good"), bad(site, "bad"), late(site, "late");
+  good.send("orders", 1, "key", 5);
+  bad.send("orders", 2, "key", 5);
+  late.send("orders", 3).commit();
+  bad.abort();
+  good.send("orders", 4).commit();
+  wait_for_upload("orders", 7);
+  EXPECT(restored(site, "span", "--to -2h") == Words{"<value-1>"});
+}
+
+void records_without_timestamps(Site& site) {
+  back_up(site, 0);
+  Line line(site, 1);
+  for (int value = 0; value < 3; ++value)
+    EXPECT(line.produce_one({.partitions = {{"orders", 0}}, .value = value}) == ErrorCode::kNone);
+  wait_for_upload("orders", 3);
+  says(site.attempt("restore orders --into span --from -1h --wait"), 0,
+       {"3 records have no timestamp", "restored 3 records"});
+  says(site.attempt("replay orders --into again --from -1h --wait"), 0,
+       {"without a timestamp", "not copied"});
+}
+
+void name_is_taken_again(Site& site) {
+  back_up(site, 1, "-c max.message.bytes=500000");
+  says(site.attempt("restore orders"), 1, {"the topic exists"});
+  site.tool("group seek readers --to-offset 40 --topics orders");
+  site.tool("topic delete orders");
+  site.tool("topic create orders -p 1");
+  site.produce("orders", Range{100, 120});
+  wait_for_upload("orders", 20);
+  os::sleep(2 * kSecond);
+  EXPECT(Json::parse(ask_admin_port(site, 1, "GET", "/v1/topics/orders/timeline"))
+             .at("deleted_topic_id")
+             .is_string());
+  says(site.attempt("restore orders --dry-run"), 0, {"would follow"});
+  deny("GET", ".log");
+  site.tool("restore orders");
+  os::sleep(10 * kSecond);
+  admit_all();
+  site.tool("restore orders --wait");
+  site.expect_records("orders", Range{0, 120});
+  EXPECT(site.committed("readers", "orders") == 40 && has(site.tool("config list --topic orders"), "500000"));
+  site.produce("orders", Range{120, 130});
+  says(site.attempt("restore orders"), 1, {"the topic exists"});
+  site.wait_until_healthy();
+  os::sleep(2 * kSecond);
+  EXPECT(restored(site, "copy") == Words(Range{0, 130}));
+}
+
+void mirror_has_the_records_of_a_second_restore(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  fill_hours(eu, "orders", 2);
+  centre.expect_records("eu.orders", Range{0, 200});
+  const std::string original = eu.json("topic describe orders").at(0).at("topic_id");
+  int end = 200;
+  for (const std::string& span :
+       {fmt::format("--to {}", hour(1)), std::string(), fmt::format("--to {}", hour(0.5))}) {
+    eu.tool("topic delete orders");
+    eu.tool("restore orders --topic-id={} {} --wait", original, span);
+    eu.produce("orders", Range{end, end + 10});
+    centre.expect_records("eu.orders", Range{0, end += 10});
+  }
+}
+
+const Subject kSubject("archive-erasure",
+                       {SCENARIO(trimmed_records), SCENARIO(trimmed_while_the_store_fails),
+                        SCENARIO(purged_by_retention), SCENARIO(raised_retention_keeps_the_backup),
+                        SCENARIO(tiered_retention_is_raised), SCENARIO(deleted_keys),
+                        SCENARIO(exact_time_range), SCENARIO(transactions_end_after_the_range),
+                        SCENARIO(records_without_timestamps), SCENARIO(name_is_taken_again),
+                        SCENARIO(mirror_has_the_records_of_a_second_restore)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::archive_erasure
