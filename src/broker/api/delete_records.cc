@@ -129,7 +129,8 @@ void delete_records(RequestPtr request, const wire::DeleteRecordsRequest& messag
           answer.low_watermark = error == ErrorCode::kNone ? low_watermark : -1;
           done();
         };
-        if (const ErrorCode error = check(*here.image(), partition); error != ErrorCode::kNone) return respond(error, -1);
+        if (const ErrorCode error = check(*here.image(), partition); error != ErrorCode::kNone)
+          return respond(error, -1);
         const auto then = [=, &here, &answer](replica::Partition& led, Offset before) {
           const bool is_tiered = has_archive && led.log().config().remote_storage;
           if (!is_tiered) return delete_here(here, led, before, timeout_ms, respond);
