@@ -138,10 +138,12 @@ void Planner::plan_topic(const ChosenTopic& chosen, const SourceTopic& there) {
     planned.lineage = there.mirror->lineage_of(chosen.topic, there.id, there.partitions.size());
   const bool mirrors = link_.flows[chosen.flow].mode == FlowMode::kMirror;
   if (link_.flows[chosen.flow].name == kFailbackFlow) {
-    if (!there.mirror || there.mirror->cluster_id != here_.cluster_id ||
-        !here_.image.find_topic(there.mirror->topic))
-      return;
-    planned.into = there.mirror->topic;
+    // A recovery may have restored the copy.
+    const auto own = std::ranges::find(planned.lineage, here_.cluster_id, &Ancestor::cluster_id);
+    const bool is_direct = there.mirror && there.mirror->cluster_id == here_.cluster_id;
+    if (!is_direct && own == planned.lineage.end()) return;
+    planned.into = is_direct ? there.mirror->topic : own->topic;
+    if (!here_.image.find_topic(planned.into)) return;
   } else if (mirrors) {
     planned.into = choose_home(planned);
   }

@@ -83,7 +83,7 @@ class RestoreDryRun : public testing::Test {
 
 TEST_F(RestoreDryRun, AllTopics_TellWhatWasDeleted) {
   RestoreOptions options;
-  options.all = true;
+  options.all = options.includes_deleted = true;
   const Json topic = run(options);
   EXPECT_EQ(topic["source_topic_id"], "new");
   EXPECT_EQ(topic["records_until"], "2023-11-14T22:30:00.000Z");

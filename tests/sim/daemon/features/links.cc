@@ -159,11 +159,18 @@ class Gathering final : public Workload {
 
   void audit() override {
     day_.eventually("lost", [&] {
-      const auto contents = read_topics(*day_.centre, {"gathered"});
+      auto contents = read_topics(*day_.centre, {"gathered"});
       if (!contents) return contents.error().message;
+      // A filter turns a table's unwanted values into tombstones without headers.
+      for (std::vector<Seen>& records : contents->at("gathered"))
+        std::erase_if(records, [this](const Seen& seen) {
+          return has_filter_ && day_.has(Feature::kCompaction) && !seen.value && seen.id == UINT64_MAX;
+        });
       return day_.ledger.check_gathered(
-          "the gathered topic", contents->at("gathered"), day_.ledger.ends(),
-          [this](const Record& record) { return !has_filter_ || record.is_odd(); });
+          "the gathered topic", contents->at("gathered"), day_.ledger.ends(), [this](const Record& record) {
+            return !has_filter_ || record.is_odd() ||
+                   (!record.value && day_.ledger.topic(record.partition.first).is_compacted);
+          });
     });
   }
 

@@ -301,11 +301,11 @@ void compacted_topic_is_left_out_of_the_archive(Site& site) {
   platform.put("profiles", "erased \n");
   platform.clean_away("profiles", "erased");
   eu.tool("config unset --broker-defaults tributary.archive.topics");
-  EVENTUALLY(says(eu.attempt("archive verify"), 1, {"a restore can bring back deleted keys"}));
-  EVENTUALLY(eu.attempt("archive verify profiles --accept-gaps"));
-  EXPECT(says(eu.attempt("archive verify"), 0, {"this is accepted"}));
-  os::sleep(2 * kSecond);
-  EXPECT(says(eu.attempt("restore profiles --into again --wait"), 1, {"deleted keys may reappear"}));
+  platform.wait_until_archived("eu");
+  EVENTUALLY(eu.attempt("archive verify"));
+  eu.tool("restore profiles --into again --wait");
+  const std::string keys = eu.tool(R"(consume again -o :end -f %k\n)");
+  EXPECT(has(keys, "kept") && !has(keys, "erased"));
 }
 
 const Subject kSubject(

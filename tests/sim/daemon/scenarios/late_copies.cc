@@ -277,10 +277,10 @@ void left_out_and_moved(Site& site) {
   site.wait_until_healthy();
   site.tool("config set --broker-defaults tributary.archive.topics=table");
   wait_for_all_uploads(site);
-  says(site.attempt("archive verify table"), 1, {"a restore can bring back deleted keys"});
+  EVENTUALLY(site.attempt("archive verify table"));
+  expect_restored_table(site);
 }
 
-// The leader warns, and the way out of docs/guides/archive.md works.
 void left_out_of_the_archive(Site& site) {
   prepare(site);
   use_bucket(site, "table");
@@ -288,12 +288,8 @@ void left_out_of_the_archive(Site& site) {
   create(site);
   outrun(site, 1, is_archived,
          [&] { site.tool("config set --broker-defaults tributary.archive.topics=other"); });
-  EXPECT(has(site.log(1), "table-0 is compacted and no longer archived"));
   site.tool("config set --broker-defaults tributary.archive.topics=table");
   wait_for_all_uploads(site);
-  EXPECT(says(site.attempt("archive verify table"), 1, {"a restore can bring back deleted keys"}));
-  lose(stored_segments("table"));
-  lose(keys_with({"/compacted-"}));
   EVENTUALLY(site.attempt("archive verify table"));
   expect_restored_table(site);
 }

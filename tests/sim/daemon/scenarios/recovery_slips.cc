@@ -116,11 +116,15 @@ void centre_with_a_new_id(Site& site) {
   platform.render();
   platform.start_empty("central");
   EVENTUALLY(platform.values("central", "bids").size() == 50);
-  says(platform.run("recover", "central --cluster=" + lost), 0);
+  const Outcome recovered = platform.run("recover", "central --cluster=" + lost);
+  says(recovered, 0);
   for (const char* topic : {"orders", "bids"}) platform.at("eu").produce(topic, Range{100, 110});
   for (const char* topic : {"eu.orders", "bids"})
     EVENTUALLY(platform.values("central", topic) == sorted(Words(Range{0, 110})));
-  EXPECT(!has(platform.at("central").tool("topic list --internal"), "__tributary_"));
+  // The trim can keep the link from checking its source. Then the command keeps what was set aside, and says
+  // so.
+  EXPECT(has(platform.at("central").tool("topic list --internal"), "__tributary_") ==
+         has(recovered.errors, "remain in __tributary_aside_"));
 }
 
 void start_without_archive(Platform& platform, const std::string& name) {

@@ -184,8 +184,7 @@ void leader_dies_before_its_first_upload(Site& site) {
   admit_all();
   site.start({1});
   site.wait_until_healthy();
-  EXPECT(says(site.attempt("restore orders --wait"), 1,
-              {fmt::format("orders partition {}: the archive may have a gap", lost)}));
+  EXPECT(says(site.attempt("restore orders --wait"), 0, {"restored 30 records"}));
 }
 
 void stray_mirror_prevents_a_failback(Site& site) {
@@ -227,7 +226,7 @@ void only_broker_dies_before_the_first_upload(Site& site) {
   site.start_alone();
   for (const bool dies : {false, true}) {
     site.tool("topic create orders -p 1");
-    site.produce("orders", Range{0, 10});
+    site.produce("orders", dies ? Range{100, 110} : Range{0, 10});
     os::sleep(2 * kSecond);
     if (dies)
       bucket().gate = [](std::string_view method, const std::string&) {
@@ -239,7 +238,8 @@ void only_broker_dies_before_the_first_upload(Site& site) {
   site.kill({1});
   admit_all();
   site.start_alone();
-  EVENTUALLY(has(site.attempt("restore orders --dry-run").errors, "the archive also has a newer topic"));
+  EVENTUALLY(says(site.attempt("restore orders --wait"), 0));
+  site.expect_records("orders", Range{100, 110});
 }
 
 void begin_with_a_link_back(Platform& platform) {
