@@ -12,6 +12,7 @@ namespace tributary::broker {
 namespace {
 
 constexpr size_t kMarkerThreads = 4;
+constexpr std::chrono::seconds kSurveyAfterFault{30};  // health fails until a round succeeds
 constexpr TimestampMs kLeaderChangeMs =
     5'000;  // for so long, a leader may be missing without being a problem
 
@@ -143,6 +144,7 @@ bool HourMarker::mark(Topic& topic, const Result<archive::HourlyProgress>& progr
     topic.problem.raise(
         fmt::format("cannot write _SUCCESS for the hourly files of {}, will keep retrying: {}",
                     topic.address.name, done.error().message));
+    survey_job_.run_after(kSurveyAfterFault);
   } else {
     topic.problem.clear();
   }

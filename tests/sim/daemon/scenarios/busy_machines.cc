@@ -8,7 +8,7 @@ namespace {
 
 constexpr const char* kFencing = "it has sent no heartbeat in time";
 constexpr const char* kElection = "this node is the active controller";
-constexpr Nanos kLongestPause = 5 * kSecond;
+constexpr Nanos kLongestPause = 6 * kSecond;  // it can include a starved election
 const Ids kAll = {1, 2, 3};
 
 size_t count_in_logs(Site& site, std::string_view text) {
