@@ -58,7 +58,8 @@ ROWS = """\
 `link describe` | {Link}
 `link create`, `alter`, `pause`, `resume`, `waive`, `delete` | array of {NamedOutcome}
 `link promote`, `failover`, `failback --handover`; `pause` and `resume` with `--topic` | array of {MirrorState}
-`link failback` | array of {Cut}; `trimmed_offsets` is `null` if it is unknown, and `first_aborted` is `null` unless `aborted_records` is above 0
+`link failback` | array of {Cut}; `trimmed_offsets` is `null` if it is unknown, and `first_aborted` is `null` unless \
+`aborted_records` is above 0
 `link rewind` | array of {Rewind}
 `replay` | {Replay}; in a dry run with a filter, each partition also has `matching_records`
 `archive status` | {Archive}. `broker` is -1 if a problem affects the whole cluster

@@ -22,6 +22,8 @@ struct TopicManifest {
   // (link/mirror_topic.h), and its layout if it is gathered (link/gather_layout.h). Empty: it has none.
   std::string record = {}, layout = {};
   int32_t replicas = 0;  // 0: not known
+  // False for a compacted topic that only older versions have archived. Its restore has all archived values.
+  bool applies_tombstones = true;
 
   bool is_tiered() const;
   // Such a topic is uploaded even while its cluster is held, because the disks may be too small for it.

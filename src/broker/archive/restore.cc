@@ -23,7 +23,15 @@ Result<bool> was_compacted(archive::ObjectStore& store, const archive::Partition
   TRIBUTARY_ASSIGN(const archive::ArchivedTopic topic,
                    archive::read_topic(store, source.cluster_id, source.topic, source.topic_id));
   const auto policy = topic.manifest.configs.find("cleanup.policy");
-  return policy != topic.manifest.configs.end() && policy->second.find("compact") != std::string::npos;
+  if (policy == topic.manifest.configs.end() || policy->second.find("compact") == std::string::npos)
+    return false;
+  // The first manifest decides, so that an upgrade does not change what an archive restores.
+  std::string prefix = archive::manifest_key(source.cluster_id, source.topic, source.topic_id, 0, 0);
+  prefix.resize(prefix.find('0', prefix.rfind('/')));
+  TRIBUTARY_ASSIGN(const archive::Listing manifests, store.list({prefix, "", ""}));
+  if (manifests.objects.empty()) return topic.manifest.applies_tombstones;
+  TRIBUTARY_ASSIGN(const auto text, store.get(manifests.objects.front().key, 0, UINT64_MAX));
+  return archive::parse_manifest(as_text(text)).value_or(topic.manifest).applies_tombstones;
 }
 
 Result<archive::RestoreReader::Part> read_span(ArchiveCache& cache, const archive::PartitionAddress& source,

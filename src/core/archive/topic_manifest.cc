@@ -33,6 +33,11 @@ Status take_manifest(ObjectStore& store, const std::vector<std::string>& keys, A
   return {};
 }
 
+bool is_compacted(const TopicManifest& manifest) {
+  const auto policy = manifest.configs.find("cleanup.policy");
+  return policy != manifest.configs.end() && policy->second.find("compact") != std::string::npos;
+}
+
 // Returns the part between the last two slashes, or behind the last one.
 std::string last_part(std::string_view path) {
   if (path.ends_with('/')) path.remove_suffix(1);
@@ -60,6 +65,7 @@ Result<TopicManifest> parse_manifest(std::string_view text) {
     manifest.replicas = replicas;
   if (object.contains("record")) manifest.record = json_text(object["record"]);
   if (object.contains("layout")) manifest.layout = json_text(object["layout"]);
+  manifest.applies_tombstones = !is_compacted(manifest) || object.value("applies_tombstones", json()) == true;
   return manifest;
 }
 
@@ -114,6 +120,7 @@ std::string to_json(const TopicManifest& manifest) {
   if (manifest.is_restoring) object["restoring"] = true;
   if (!manifest.record.empty()) object["record"] = read_json(manifest.record);
   if (!manifest.layout.empty()) object["layout"] = read_json(manifest.layout);
+  if (is_compacted(manifest) && manifest.applies_tombstones) object["applies_tombstones"] = true;
   return json_text(object);
 }
 

@@ -1,3 +1,4 @@
+// Reads that must not end early.
 #pragma once
 #include "tributary/storage/file_system.h"
 

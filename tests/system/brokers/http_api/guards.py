@@ -130,7 +130,8 @@ def expect_own_right_for_archive(cluster: Cluster, anna: Api) -> None:
     anna.refuses(404, "no record", "GET topics/orders/field", partition=0, offset=0)
     cluster.tool("acl", "add", "anna", "--topic", "@archive:orders", "--operation", "read")
     trimmed = {**since, "include_deleted": True}
-    eventually("she reads the archive", lambda: [one["offset"] for one in anna.ask("POST topics/orders/search", **trimmed)["records"]] == [0])
+    eventually("she reads the archive",
+               lambda: [one["offset"] for one in anna.ask("POST topics/orders/search", **trimmed)["records"]] == [0])
     assert anna.ask("POST topics/orders/search", **since)["records"][0]["offset"] == 100
 
 

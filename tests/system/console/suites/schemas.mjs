@@ -43,6 +43,7 @@ export async function setUp(stage) {
   const cluster = await startCluster(stage, {
     ...RULES,
     "schema.registry.listen": registry,
+    "schema.registry.id.range": 0,
     "admin.users.view": "vera:looks",
     "admin.anonymous.role": "operate",
   });
