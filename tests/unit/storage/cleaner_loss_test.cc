@@ -65,6 +65,17 @@ TEST_F(CleanerLossTest, CompactedAndLaterSegmentsDeleted_IsAGap) {
   EXPECT_EQ(loss_at_start(), "offsets 0 to 19 are missing");
 }
 
+TEST_F(CleanerLossTest, LogWithAGap_IsNotCompactedUntilThatIsSettled) {
+  for (int i = 17; i < 26; ++i) put({{"old", "v"}});
+  settle();
+  cut(16, 0);
+  EXPECT_EQ(loss_at_start(), "offsets 16 to 19 are missing");
+  settle();
+  EXPECT_EQ(log->cleanable(now, log->end_offset()).cleanable_bytes, 0u);
+  log->set_loss(std::nullopt);
+  EXPECT_GT(log->cleanable(now, log->end_offset()).cleanable_bytes, 0u);
+}
+
 TEST_F(CleanerLossTest, SegmentEmptied_IsAGap) {
   cut(4, 0);
   EXPECT_EQ(loss_at_start(), "offsets 4 to 7 are missing");

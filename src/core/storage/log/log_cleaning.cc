@@ -93,6 +93,8 @@ std::optional<size_t> find_sources(const SegmentList& list, const SegmentGroup& 
 // Returns the first offset that must not be cleaned. The cleaner must not touch the active segment, batches
 // that recovery would read again, young records, or transactions whose marker a power cut may remove.
 Offset Log::Impl::cleaning_bound(TimestampMs now, Offset high_watermark) const {
+  // The gap may hold an abort marker. The aborted records would then replace committed ones.
+  if (loss && loss->is_gap()) return 0;
   const Offset settled = std::min(high_watermark, checkpointed_recovery);
   // Snapshots do not say where a transaction began if its marker was in the log when the log was opened.
   if (settled < std::min(opened_end, end_offset) && producers.size() > 0) return 0;

@@ -39,6 +39,7 @@ std::optional<LogLoss> decode_loss(std::string_view text) {
 // If the disk is full, the finding lasts until the process ends. The file system reports other errors.
 void Log::Impl::set_loss(const std::optional<LogLoss>& found) {
   if (std::exchange(loss, found) == found) return;
+  if (found && found->is_gap()) cancel_cleaning();
   const std::string path = join_path(*directory, kLossFile);
   (void)(found ? write_file_atomically(fs, path, encode_loss(*found)) : remove_file(path));
 }
