@@ -46,6 +46,8 @@ void Shard::release() {
   release_connections();
   ready_.clear();
   awaiting_sync_.clear();
+  sole_copies_.clear();
+  sole_copies_in_turn_.clear();
   topics_by_name_.clear();
   topics_.clear();
 }
@@ -203,6 +205,7 @@ std::unique_ptr<replica::Partition> Shard::remove_partition(const Uuid& topic, i
   auto partition = std::move(slot.partitions[static_cast<size_t>(index)]);
   to_write_.remove(partition.get());
   awaiting_sync_.erase(partition.get());
+  if (sole_copies_.erase(partition.get()) > 0) std::erase(sole_copies_in_turn_, partition.get());
   std::erase(keeping_newest_, partition.get());
   partition->log().keep_newest(false);
   TRIBUTARY_ASSERT(slot.open > 0 && partition_count_ > 0);

@@ -6,6 +6,7 @@
 // with responses sends them in one go.
 #pragma once
 #include <boost/intrusive/list.hpp>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <set>
@@ -242,6 +243,9 @@ class Shard final : public net::IoThread {
     }
   };
   std::unordered_set<replica::Partition*, PartitionHash> awaiting_sync_;
+  // Logs with unsynced records and no other replica.
+  std::unordered_set<replica::Partition*, PartitionHash> sole_copies_;
+  std::deque<replica::Partition*> sole_copies_in_turn_;
   std::vector<replica::Partition*> keeping_newest_;
   net::TimerQueue::Handle forget_newest_;
   net::TurnList<replica::Partition*> to_write_;

@@ -1,5 +1,6 @@
 // Syncs a shard's logs to disk. Appends start the syncs that are due because of the number of records or a
-// full segment. A regular check starts those that are due because of the time.
+// full segment. A regular check starts those that are due because of the time, and those of logs that have no
+// other replica.
 #include "shard/shard.h"
 
 namespace tributary::broker {
@@ -10,6 +11,13 @@ namespace {
 constexpr int64_t kLongestSyncCheckMs = 1000;
 // After a crash, all logs have to be synced soon, but other work needs the disk pool too.
 constexpr size_t kSettledAtOnce = 64;
+// Bounds what the syncs of logs without another replica cost. If there are more, they take turns.
+constexpr size_t kSoleCopiesAtOnce = 64;
+
+bool is_unsynced_sole_copy(const replica::Partition& partition) {
+  return partition.state().replicas.size() == 1 &&
+         partition.log().recovery_point() < partition.log().end_offset();
+}
 
 }  // namespace
 
@@ -26,7 +34,8 @@ void Shard::sync_if_due(replica::Partition& partition, bool force) {
       if (!status)
         spdlog::error("cannot sync {}-{} to disk: {}", target->name().topic, index, status.error().message);
       // After a failure, the next append or the next check tries again, not this function.
-      status ? sync_if_due(*target) : watch_sync(*target);
+      if (status) sync_if_due(*target);
+      watch_sync(*target);
     });
   });
 }
@@ -49,8 +58,13 @@ void Shard::sync_up_to(replica::Partition& partition, Offset end, replica::Parti
 
 // Only checks logs that wait for a sync, because there may be tens of thousands of others.
 void Shard::watch_sync(replica::Partition& partition) {
-  if (!partition.log().awaits_sync()) return;
-  awaiting_sync_.insert(&partition);
+  if (partition.log().awaits_sync()) {
+    awaiting_sync_.insert(&partition);
+  } else if (is_unsynced_sole_copy(partition) && sole_copies_.insert(&partition).second) {
+    sole_copies_in_turn_.push_back(&partition);
+  } else {
+    return;
+  }
   check_syncs_soon();
 }
 
@@ -70,7 +84,13 @@ void Shard::check_syncs() {
     sync_if_due(*partition, settle);
     return !partition->log().awaits_sync();
   });
-  if (!awaiting_sync_.empty()) check_syncs_soon();
+  for (left = kSoleCopiesAtOnce; left > 0 && !sole_copies_in_turn_.empty(); --left) {
+    replica::Partition* partition = sole_copies_in_turn_.front();
+    sole_copies_in_turn_.pop_front();
+    sole_copies_.erase(partition);
+    sync_if_due(*partition, true);
+  }
+  if (!awaiting_sync_.empty() || !sole_copies_.empty()) check_syncs_soon();
 }
 
 }  // namespace tributary::broker
