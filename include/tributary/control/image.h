@@ -155,6 +155,9 @@ class Image {
   // Returns a topic whose name differs from `name` only in '.' and '_', if there is one. Both would have the
   // same metric names.
   std::optional<std::string> find_collision(std::string_view name) const;
+  // Returns the leader epoch with which a new partition begins. It is above those of a recently deleted topic
+  // of that name, because librdkafka ignores metadata with a lower epoch than it has seen.
+  LeaderEpoch first_leader_epoch(std::string_view topic) const;
   // Visit only what differs between two revisions. Topics are compared by id: a topic that was deleted and
   // created again is reported as one deletion (`after` is null) and one creation (`before` is null).
   static void for_each_topic_change(
@@ -162,7 +165,7 @@ class Image {
       const std::function<void(const TopicPtr& before, const TopicPtr& after)>& visit);
   static void for_each_config_change(const Image& before, const Image& after,
                                      const std::function<void(const ConfigResource&)>& visit);
-  // Compares everything except the offset and the epoch.
+  // Compares everything except the offset, the epoch and first_leader_epoch().
   bool same_state(const Image& other) const;
   void check_invariants() const;  // visits every partition
 
@@ -180,6 +183,8 @@ class Image {
   std::shared_ptr<const Features> features_ = std::make_shared<const Features>();
   // Holds "<name with _ for .>\0<name>" for every topic whose name has one of these characters.
   PersistentMap<std::string, bool> collision_keys_;
+  // The first leader epochs for the names of deleted topics, in two generations. Snapshots lack them.
+  PersistentMap<std::string, LeaderEpoch> first_epochs_, older_first_epochs_;
   KeptRecords kept_;
   std::shared_ptr<const security::Rules> rules_ = no_rules();
   std::map<NodeId, BrokerLoad> loads_;  // only brokers with partitions

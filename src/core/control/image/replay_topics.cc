@@ -59,6 +59,8 @@ PartitionImage partition_of(const wire::metadata::PartitionRecord& record) {
 }
 
 constexpr int32_t kLeaderUnchanged = -2;
+constexpr size_t kRememberedNames = 10'000;            // of deleted topics, in each generation
+constexpr int32_t kHighestFirstEpoch = INT32_MAX / 2;  // leaves room for a topic's own elections
 
 template <typename Number>
 Number next_epoch(Number epoch) {
@@ -100,6 +102,12 @@ bool has_elr(const TopicImage& topic) {
 }
 
 }  // namespace
+
+LeaderEpoch Image::first_leader_epoch(std::string_view topic) const {
+  const LeaderEpoch* found = first_epochs_.find(topic);
+  if (found == nullptr) found = older_first_epochs_.find(topic);
+  return found != nullptr ? *found : LeaderEpoch{};
+}
 
 TopicImage* ImageBuilder::edit_topic(const Uuid& id) {
   if (const auto open = open_topics_.find(id); open != open_topics_.end()) return open->second.get();
@@ -200,7 +208,16 @@ Status ImageBuilder::Handlers::on(ImageBuilder& builder, const wire::metadata::R
   state.topics_by_name_.erase(topic->name);
   state.collision_keys_.erase(collision_prefix(topic->name) + topic->name);
   state.configs_.erase(ConfigResource{ResourceType::kTopic, topic->name});
-  for (const PartitionImage& partition : topic->partitions) builder.count(partition, -1);
+  LeaderEpoch last{};
+  for (const PartitionImage& partition : topic->partitions) {
+    builder.count(partition, -1);
+    last = std::max(last, partition.leader_epoch);
+  }
+  if (raw(last) > 0 && raw(last) < kHighestFirstEpoch) {
+    if (state.first_epochs_.size() == kRememberedNames)
+      state.older_first_epochs_ = std::exchange(state.first_epochs_, {});
+    state.first_epochs_.set(topic->name, LeaderEpoch{raw(last) + 1});
+  }
   TRIBUTARY_ASSERT(state.partition_count_ >= topic->partitions.size());
   state.partition_count_ -= topic->partitions.size();
   builder.open_topics_.erase(topic->id);

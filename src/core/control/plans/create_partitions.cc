@@ -72,8 +72,8 @@ class PartitionCreator {
     TRIBUTARY_TRY_API(new_partitions_.add(topic.name, replicas->size()));
     int32_t partition = static_cast<int32_t>(existing->partitions.size());
     for (auto& list : *replicas) {
-      const PartitionImage made = topic.assignments ? new_partition(context_, std::move(list))
-                                                    : placed_partition(context_, std::move(list));
+      const PartitionImage made = topic.assignments ? new_partition(context_, topic.name, std::move(list))
+                                                    : placed_partition(context_, topic.name, std::move(list));
       const auto record = partition_record(existing->id, partition++, made, versions_);
       records_.add(record, versions_.partition);
     }

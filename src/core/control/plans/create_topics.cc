@@ -165,7 +165,7 @@ class TopicCreator {
     std::map<int32_t, PartitionImage> by_index;
     std::optional<size_t> factor;
     for (const auto& assignment : topic.assignments) {
-      TRIBUTARY_TRY_API(add_assigned(assignment, factor, by_index));
+      TRIBUTARY_TRY_API(add_assigned(topic.name, assignment, factor, by_index));
       factor = assignment.broker_ids.size();
     }
     if (by_index.begin()->first != 0 ||
@@ -179,7 +179,8 @@ class TopicCreator {
     return partitions;
   }
 
-  Checked<void> add_assigned(const CreateTopicsRequest::CreatableReplicaAssignment& assignment,
+  Checked<void> add_assigned(std::string_view name,
+                             const CreateTopicsRequest::CreatableReplicaAssignment& assignment,
                              std::optional<size_t> factor, std::map<int32_t, PartitionImage>& by_index) {
     if (by_index.contains(assignment.partition_index)) {
       return refuse(ErrorCode::kInvalidReplicaAssignment,
@@ -196,7 +197,7 @@ class TopicCreator {
                       "or in controlled shutdown.",
                       assignment.partition_index));
     }
-    by_index.emplace(assignment.partition_index, new_partition(context_, std::move(*replicas)));
+    by_index.emplace(assignment.partition_index, new_partition(context_, name, std::move(*replicas)));
     return {};
   }
 
@@ -221,7 +222,8 @@ class TopicCreator {
                                 placed.error().message, name_drained(context_.image)));
     }
     std::vector<PartitionImage> partitions;
-    for (auto& replicas : *placed) partitions.push_back(placed_partition(context_, std::move(replicas)));
+    for (auto& replicas : *placed)
+      partitions.push_back(placed_partition(context_, topic.name, std::move(replicas)));
     return partitions;
   }
 

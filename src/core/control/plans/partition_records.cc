@@ -59,8 +59,10 @@ wire::metadata::PartitionRecord partition_record(const Uuid& topic, int32_t part
   return record;
 }
 
-PartitionImage new_partition(const OperationContext& context, std::vector<NodeId> replicas) {
+PartitionImage new_partition(const OperationContext& context, std::string_view topic,
+                             std::vector<NodeId> replicas) {
   PartitionImage partition;
+  partition.leader_epoch = context.image.first_leader_epoch(topic);
   partition.isr = active_of(context.image, replicas);
   TRIBUTARY_ASSERT(!partition.isr.empty(), "a new partition has no active broker");
   partition.leader = partition.isr.front();
@@ -69,10 +71,11 @@ PartitionImage new_partition(const OperationContext& context, std::vector<NodeId
   return partition;
 }
 
-PartitionImage placed_partition(const OperationContext& context, std::vector<NodeId> replicas) {
+PartitionImage placed_partition(const OperationContext& context, std::string_view topic,
+                                std::vector<NodeId> replicas) {
   placement::Racks racks;
   for (const NodeId id : replicas) racks.add(raw(id), context.image.find_broker(id)->rack.value_or(""));
-  PartitionImage partition = new_partition(context, std::move(replicas));
+  PartitionImage partition = new_partition(context, topic, std::move(replicas));
   partition.may_spread = racks.is_crowded(raw_ids(partition.replicas));
   return partition;
 }

@@ -14,9 +14,11 @@ Uuid directory_on(const OperationContext& context, NodeId node);
 
 // All replicas on active brokers are in sync from the start, and the first of them leads. The caller has
 // checked that there is at least one.
-PartitionImage new_partition(const OperationContext& context, std::vector<NodeId> replicas);
+PartitionImage new_partition(const OperationContext& context, std::string_view topic,
+                             std::vector<NodeId> replicas);
 // The same for replicas that the controller has chosen.
-PartitionImage placed_partition(const OperationContext& context, std::vector<NodeId> replicas);
+PartitionImage placed_partition(const OperationContext& context, std::string_view topic,
+                                std::vector<NodeId> replicas);
 std::vector<NodeId> active_of(const Image& image, std::span<const NodeId> replicas);
 
 // Checks a replica assignment from a client. It must have `replication_factor` replicas, if that is given.

@@ -1,4 +1,4 @@
-// Topics that no client may delete.
+// Records that defaults keep from being deleted, lost or passed over.
 #include <fstream>
 
 #include "scenarios/clients.h"
@@ -58,9 +58,41 @@ void dead_letter_topics_in_use_are_protected(Site& site) {
   here.tool("topic delete dlq.jobs unreadable");
 }
 
+void only_replica_survives_a_later_power_failure(Site& site) {
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  for (int round = 1; round <= 4; ++round) {
+    site.produce("orders", Range{10 * (round - 1), 10 * round});
+    os::sleep(2 * kSecond);
+    site[1].cut_power();
+    site.start_alone();
+    site.expect_records("orders", Range{0, 10 * round});
+  }
+}
+
+void recreated_topic_continues_its_leader_epochs(Site& site) {
+  const auto epoch_of = [&](std::string_view topic, size_t partition) -> int {
+    return site.json("topic describe {}", topic).at(0).at("partitions").at(partition).at("epoch");
+  };
+  site.form();
+  site.tool("topic create orders calm -p 1");
+  for (const int leader : {1, 2, 3}) site.place("orders", {leader});
+  const int last = epoch_of("orders", 0);
+  site.tool("topic delete orders calm");
+  site.tool("topic create orders calm -p 1");
+  site.tool("topic add-partitions orders -p 2");
+  EVENTUALLY(site.partitions("orders").size() == 2);
+  EXPECT(last > 0 && epoch_of("orders", 0) > last && epoch_of("orders", 1) > last);
+  EXPECT(epoch_of("calm", 0) == 0);
+  site.produce("orders", Range{0, 10});
+  site.expect_records("orders", Range{0, 10});
+}
+
 const Subject kSubject("protection",
                        {SCENARIO(protected_topic_keeps_its_records), SCENARIO(internal_topics_are_protected),
-                        SCENARIO(dead_letter_topics_in_use_are_protected)});
+                        SCENARIO(dead_letter_topics_in_use_are_protected),
+                        SCENARIO(only_replica_survives_a_later_power_failure),
+                        SCENARIO(recreated_topic_continues_its_leader_epochs)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::protection
