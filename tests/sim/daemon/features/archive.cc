@@ -10,6 +10,12 @@
 namespace tributary::sim::daemon {
 namespace {
 
+enum class Wanted {
+  kSoFar,    // while records are written
+  kLive,     // all that nobody has deleted
+  kDeleted,  // those too
+};
+
 class Restores final : public Workload {
  public:
   explicit Restores(Day& day) : day_(day), cluster_id_(day.metadata(day.region).cluster_id) {}
@@ -19,13 +25,15 @@ class Restores final : public Workload {
     const Topic topic = dice.pick(day_.ledger.topics());
     const Cluster& cluster = *dice.pick(day_.clusters());
     if (cluster.tool("restore {} --into never --cluster {} --dry-run", topic.name, cluster_id_))
-      restore(cluster, topic, false);
+      restore(cluster, topic, Wanted::kSoFar);
   }
 
   void audit() override {
     await_archive(day_, topic_names(day_));
     day_.insist(day_.region, "archive verify --deep");
-    for (const Topic& topic : day_.ledger.topics()) restore(*day_.dice.pick(day_.clusters()), topic, true);
+    for (const Topic& topic : day_.ledger.topics())
+      restore(*day_.dice.pick(day_.clusters()), topic, Wanted::kLive);
+    restore(*day_.dice.pick(day_.clusters()), day_.dice.pick(day_.ledger.topics()), Wanted::kDeleted);
     restore_span();
     if (!day_.has(Feature::kDefaultTimes))
       day_.has(Feature::kTransactions) ? outlive_deletion() : outlive_retention();
@@ -88,8 +96,8 @@ class Restores final : public Workload {
           Complaint complaint = contents ? "" : contents.error().message;
           for (int32_t index = 0; complaint.empty() && index < std::ssize(contents->at("span")); ++index) {
             for (const Seen& seen : contents->at("span")[static_cast<size_t>(index)])
-              if (seen.timestamp >= until)
-                found("changed", "the restored span has a later record at offset {}", seen.offset);
+              if (seen.timestamp >= until || seen.offset < day_.ledger.trimmed_until({"orders", index}))
+                found("changed", "the restored span has a later or trimmed record at offset {}", seen.offset);
             complaint =
                 day_.ledger.check_log({"the restored span",
                                        {"orders", index},
@@ -103,13 +111,15 @@ class Restores final : public Workload {
         kStall);
   }
 
-  void restore(const Cluster& cluster, const Topic& topic, bool is_whole) {
+  void restore(const Cluster& cluster, const Topic& topic, Wanted wanted) {
+    const bool is_whole = wanted != Wanted::kSoFar;
     const std::string target = fmt::format("restored{}", ++count_);
     // If the archive has grown since the restore ended, the command refuses to call it done, and says what to
     // do.
     day_.eventually("failed command", [&] {
       const std::string line =
-          fmt::format("restore {} --into {} --cluster {} --wait", topic.name, target, cluster_id_);
+          fmt::format("restore {} --into {} --cluster {} --wait{}", topic.name, target, cluster_id_,
+                      wanted == Wanted::kDeleted ? " --include-deleted" : "");
       const Outcome done = run_tool(cluster.command(line), {}, 20 * kMinute);
       if (done.code < 0) found("no way out", "tributary {} does not end: {}", line, done.errors);
       if (!is_whole && done.errors.find(kRestoreIsOutdated) != std::string::npos)
@@ -125,7 +135,7 @@ class Restores final : public Workload {
           if (is_whole && std::ssize(partitions) < topic.partitions) return target + " lacks partitions";
           for (int32_t index = 0; index < std::ssize(partitions); ++index) {
             Complaint complaint = check({topic.name, index}, "the restored topic " + target,
-                                        partitions[static_cast<size_t>(index)], is_whole);
+                                        partitions[static_cast<size_t>(index)], wanted);
             if (!complaint.empty()) return complaint;
           }
           return Complaint();
@@ -150,9 +160,14 @@ class Restores final : public Workload {
 
   // The marker of a producer's last transaction may come after the last object.
   Complaint check(const Partition& partition, const std::string& reader, const std::vector<Seen>& records,
-                  bool is_whole) {
-    if (is_whole) expect_nothing_deleted(partition, reader, records);
-    if (is_whole) return day_.ledger.check_log({reader, partition, records});
+                  Wanted wanted) {
+    if (wanted == Wanted::kLive) expect_nothing_deleted(partition, reader, records);
+    if (wanted != Wanted::kSoFar)
+      return day_.ledger.check_log(
+          {.reader = reader,
+           .partition = partition,
+           .records = records,
+           .kept_from = wanted == Wanted::kLive ? day_.ledger.trimmed_until(partition) : 0});
     const Offset end = records.empty() ? 0 : records.back().offset + 1;
     std::map<std::string, const Transaction*> last;
     for (const auto& [offset, record] : day_.ledger.placed(partition)) {
@@ -261,8 +276,11 @@ class HourlyFiles final : public Workload {
       std::ranges::sort(records, {}, &Seen::offset);
       if (const auto twice = std::ranges::adjacent_find(records, {}, &Seen::offset); twice != records.end())
         found("doubled", "{} have offset {} of {} twice", reader, twice->offset, partition);
-      if (Complaint complaint = day_.ledger.check_log({reader, partition, records}); !complaint.empty())
-        return complaint;
+      const Ledger::Log log{.reader = reader,
+                            .partition = partition,
+                            .records = records,
+                            .kept_from = day_.ledger.trimmed_until(partition)};
+      if (Complaint complaint = day_.ledger.check_log(log); !complaint.empty()) return complaint;
     }
     return {};
   }

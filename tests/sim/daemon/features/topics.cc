@@ -116,8 +116,7 @@ class TopicChanges final : public Workload {
   void trim(Dice& dice) {
     if (day_.settled.empty()) return;
     const auto [partition, end] = dice.pick(day_.settled);
-    // A backup lacks what is trimmed before its upload.
-    if (day_.ledger.topic(partition.first).is_compacted || day_.plan.features.has_archive()) return;
+    if (day_.ledger.topic(partition.first).is_compacted) return;
     const Offset offset =
         std::max(trimmed_[partition], static_cast<Offset>(dice.below(static_cast<uint64_t>(end) + 1)));
     day_.ledger.trim(partition, trimmed_[partition] = offset);

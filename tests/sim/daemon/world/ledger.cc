@@ -130,13 +130,14 @@ Complaint Ledger::check_log(const Log& log) {
     offsets.insert(offsets.end(), seen.offset);
   }
   // Retention and DeleteRecords leave no holes.
-  const Offset first =
-      offsets.empty() || topic(log.partition.first).is_compacted ? INT64_MAX : *offsets.begin();
+  const Offset first = topic(log.partition.first).is_compacted
+                           ? INT64_MAX
+                           : std::min(log.kept_from, offsets.empty() ? INT64_MAX : *offsets.begin());
   const auto has = [&](Offset offset, const Record& record) {
     return offset < log.start || offsets.contains(offset) || (log.may_lack && log.may_lack(record));
   };
   for (const auto& [offset, record] : placed_[log.partition]) {
-    if (offset > first && offset < log.end && record->is_committed() && !has(offset, *record))
+    if (offset >= first && offset < log.end && record->is_committed() && !has(offset, *record))
       return fmt::format("{} lacks {} at offset {}", log.reader, *record, offset);
   }
   Complaint complaint = check_skips(log.reader, {{log.partition, log.end}}, has);

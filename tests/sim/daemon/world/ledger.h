@@ -92,6 +92,9 @@ class Ledger {
     std::span<const Seen> records;
     Offset start = 0, end = INT64_MAX;
     std::function<bool(const Record&)> may_lack = nullptr;
+    // For what comes from the archive, which retention waits for: from here on, only compaction removes
+    // records.
+    Offset kept_from = INT64_MAX;
   };
   Complaint check_log(const Log& log);
   // For a topic that has the records for which `is_wanted` is true, at other offsets.
