@@ -8,6 +8,7 @@
 
 #include "tributary/archive/topic_columns.h"
 #include "tributary/formats/merged_columns.h"
+#include "tributary/formats/row_writer.h"
 #include "tributary/schema/catalog.h"
 #include "tributary/schema/columns.h"
 
@@ -26,8 +27,8 @@ class RegisteredColumns {
   const formats::ValueSchema* schema() const { return schema_ ? &*schema_ : nullptr; }
   // Why the first schema that was left out gives no columns, and which new columns a query may miss.
   const std::vector<std::string>& warnings() const { return warnings_; }
-  // Appends the record's value in that schema. Returns false if it does not fit.
-  bool encode(const wire::RecordView& record, std::vector<uint8_t>& out);
+  // Appends the record's value in that schema, if it fits.
+  formats::Fit encode(const wire::RecordView& record, std::vector<uint8_t>& out);
 
  private:
   // The columns of one schema, or of one message in Protobuf.

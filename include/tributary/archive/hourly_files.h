@@ -5,7 +5,7 @@
 // A row has the fields topic, partition, offset, timestamp, key, value and headers. With a schema for the
 // values, `value` is the record that the JSON says, or that a registered schema decodes
 // (archive/hourly_columns.h). If a value does not fit the schema, `value` is null and another field,
-// `unparsed`, has the bytes.
+// `unparsed`, has the bytes. If it has members that the schema lacks, `original` has the bytes too.
 #pragma once
 #include <cstdint>
 #include <optional>

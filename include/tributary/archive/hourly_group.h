@@ -4,7 +4,7 @@
 #include <optional>
 #include <set>
 
-#include "tributary/archive/hour_folder.h"
+#include "tributary/archive/hourly_files.h"
 #include "tributary/archive/object_store.h"
 #include "tributary/archive/timeline.h"
 
@@ -63,6 +63,11 @@ struct HourlyDecision {
 };
 // Returns the decision that counts, which may be another broker's.
 Result<HourlyDecision> decide(ObjectStore& store, const PartitionAddress& address, const HourlyGroup& group);
+// Sets the format, layout and time zone to those of the first broker that has begun the group's files. With
+// other ones, the files would get other names, and stand beside the first. They are stored in N.style.done.
+inline constexpr std::string_view kStyleSuffix = ".style.done";
+Status decide_style(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision,
+                    HourlyOptions& options);
 // Returns the records that the files are made of.
 Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& address,
                                   const Timeline& timeline, const HourlyDecision& decision);

@@ -90,8 +90,8 @@ class HourlyPartition {
   Status complete(Predecessor& predecessor);
   Status write_decided(const HourlyDecision& decision);
   Status write(const Timeline& timeline, const HourlyDecision& decision);
-  Status make_files(const Timeline& timeline, const HourlyDecision& decision, RegisteredColumns& registered,
-                    const std::function<Status(const HourlyFiles&)>& take);
+  Status make_files(const Timeline& timeline, const HourlyDecision& decision, const HourlyOptions& options,
+                    RegisteredColumns& registered, const std::function<Status(const HourlyFiles&)>& take);
   Status remake_own(Offset offset, const std::set<std::string>& wanted, Remade& remade);
   void move_behind(const HourlyDecision& decision);
 

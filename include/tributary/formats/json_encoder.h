@@ -30,10 +30,13 @@ class JsonEncoder {
   bool encode(ByteView text, const ValueSchema& schema, std::vector<uint8_t>& out) {
     return encode(text, schema, {schema.root}, JsonRules::kValue, out);
   }
+  // Counts the values that have fitted, but of which a member was left out.
+  uint64_t incomplete_values() const { return incomplete_values_; }
 
  private:
   simdjson::dom::parser parser_;
   std::vector<uint8_t> padded_;
+  uint64_t incomplete_values_ = 0;
 };
 
 }  // namespace tributary::formats

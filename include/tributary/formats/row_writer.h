@@ -19,11 +19,13 @@ inline constexpr std::string_view kRowTypes[] = {kRowName, kHeaderName};
 std::string row_schema(const ValueSchema* values);
 ValueSchema row_types(const ValueSchema* values);  // the same, without the text
 
+// How much of a value its typed columns hold.
+enum class Fit : uint8_t { kNothing, kPart, kAll };
+
 class RowWriter {
  public:
-  // Appends the value of a record in the values' schema. If it does not fit, it appends nothing and returns
-  // false.
-  using Encode = std::function<bool(const wire::RecordView&, std::vector<uint8_t>&)>;
+  // Appends the value of a record in the values' schema. If it does not fit, it appends nothing.
+  using Encode = std::function<Fit(const wire::RecordView&, std::vector<uint8_t>&)>;
 
   // Without `encode`, values with a schema are JSON.
   RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values, Encode encode = {});
@@ -33,6 +35,8 @@ class RowWriter {
   uint64_t unparsed() const { return unparsed_; }  // how many values did not fit the schema
 
  private:
+  Fit put_value(const wire::RecordView& record, std::vector<uint8_t>& out);
+
   const ValueSchema* values_;
   JsonEncoder encoder_;
   Encode encode_;

@@ -197,14 +197,17 @@ Status RegisteredColumns::pass_over(const schema::SchemaName& name) {
   return {};
 }
 
-bool RegisteredColumns::encode(const wire::RecordView& record, std::vector<uint8_t>& out) {
+formats::Fit RegisteredColumns::encode(const wire::RecordView& record, std::vector<uint8_t>& out) {
+  using formats::Fit;
   const auto framed = schema::unframe(record, schema::Part::kValue);
-  if (!framed) return false;
+  if (!framed) return Fit::kNothing;
   const ByteView data = framed->data(joined_);
   const Layout* layout = find_layout(framed->schema, data);
-  if (layout == nullptr || !layout->source) return false;
+  if (layout == nullptr || !layout->source) return Fit::kNothing;
+  const uint64_t incomplete = scratch_.json.incomplete_values();
   const std::optional<ByteView> value = layout->columns->read(data, scratch_);
-  return value && merged_.convert(*layout->source, *value, out);
+  if (!value || !merged_.convert(*layout->source, *value, out)) return Fit::kNothing;
+  return scratch_.json.incomplete_values() > incomplete ? Fit::kPart : Fit::kAll;
 }
 
 }  // namespace tributary::archive

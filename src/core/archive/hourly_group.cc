@@ -145,6 +145,26 @@ Result<HourlyDecision> decide(ObjectStore& store, const PartitionAddress& addres
   return read_decision(store, key);
 }
 
+Status decide_style(ObjectStore& store, const PartitionAddress& address, const HourlyDecision& decision,
+                    HourlyOptions& options) {
+  const std::string key = key_of(address, decision.from, decision.repeated) + std::string(kStyleSuffix);
+  const std::string own =
+      fmt::format("{} {} {}", options.format == formats::FileFormat::kAvro ? "avro" : "parquet",
+                  options.layout == HourlyLayout::kCamus ? "camus" : "hive", options.zone.name());
+  const Status stored = store.put_new(key, as_bytes(own));
+  if (stored || stored.error().code != Errc::kExists) return stored;
+  TRIBUTARY_ASSIGN(const auto content, store.get(key, 0, 300));
+  static const re2::RE2 kStyle(R"((avro|parquet) (camus|hive) (.+))");
+  std::string format, layout, zone;
+  if (!re2::RE2::FullMatch(std::string(as_text(content)), kStyle, &format, &layout, &zone))
+    return fail(Errc::kCorruption,
+                fmt::format("{} does not name a format, layout and time zone; delete it", key));
+  options.format = format == "avro" ? formats::FileFormat::kAvro : formats::FileFormat::kParquet;
+  options.layout = layout == "camus" ? HourlyLayout::kCamus : HourlyLayout::kHive;
+  TRIBUTARY_ASSIGN(options.zone, load_zone(zone));
+  return {};
+}
+
 Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& address,
                                   const Timeline& timeline, const HourlyDecision& decision) {
   SegmentContent all;

@@ -219,17 +219,17 @@ Status HourlyPartition::write_decided(const HourlyDecision& decision) {
 }
 
 Status HourlyPartition::make_files(const Timeline& timeline, const HourlyDecision& decision,
-                                   RegisteredColumns& registered,
+                                   const HourlyOptions& options, RegisteredColumns& registered,
                                    const std::function<Status(const HourlyFiles&)>& take) {
   TRIBUTARY_ASSIGN(const SegmentContent content, read_group(target_.store, address_, timeline, decision));
   LogPiece piece{address_.topic,  address_.partition, decision.from,     content.batches,
                  content.aborted, address_.topic_id,  decision.repeated, decision.until};
-  const bool uses_registry = options_.catalog != nullptr && !options_.values && !piece.batches.empty();
+  const bool uses_registry = options.catalog != nullptr && !options.values && !piece.batches.empty();
   if (uses_registry)
-    TRIBUTARY_TRY(registered.find(target_, HourlyTopic::of(address_), piece.batches, options_));
+    TRIBUTARY_TRY(registered.find(target_, HourlyTopic::of(address_), piece.batches, options));
   while (!piece.batches.empty()) {
     TRIBUTARY_ASSIGN(const HourlyFiles made,
-                     make_hourly_files(piece, options_, uses_registry ? &registered : nullptr));
+                     make_hourly_files(piece, options, uses_registry ? &registered : nullptr));
     TRIBUTARY_TRY(take(made));
     piece.first = made.next;
     piece.batches = batches_from(piece.batches, made.next);
@@ -241,7 +241,9 @@ Status HourlyPartition::write(const Timeline& timeline, const HourlyDecision& de
   RegisteredColumns registered;
   std::set<Hour> hours;
   size_t count = 0;
-  TRIBUTARY_TRY(make_files(timeline, decision, registered, [&](const HourlyFiles& made) -> Status {
+  HourlyOptions options = options_;
+  TRIBUTARY_TRY(decide_style(target_.store, address_, decision, options));
+  TRIBUTARY_TRY(make_files(timeline, decision, options, registered, [&](const HourlyFiles& made) -> Status {
     for (const HourlyFiles::File& file : made.files) {
       TRIBUTARY_TRY(target_.files.put(target_.folder + file.name, file.content));
       hours.insert(file.hour);
@@ -284,15 +286,16 @@ Status HourlyPartition::remake_own(Offset offset, const std::set<std::string>& w
                                 next, address_.prefix()));
     }
     RegisteredColumns registered;
-    TRIBUTARY_TRY(make_files(timeline, decision, registered, [&](const HourlyFiles& made) -> Status {
-      for (const HourlyFiles::File& file : made.files) {
-        const std::string& key = remade.keys.emplace_back(target_.folder + file.name);
-        if (!wanted.contains(key)) continue;
-        TRIBUTARY_TRY(target_.files.put(key, file.content));
-        remade.has_untyped_values |= made.unparsed > 0 || !registered.warnings().empty();
-      }
-      return {};
-    }));
+    TRIBUTARY_TRY(
+        make_files(timeline, decision, options_, registered, [&](const HourlyFiles& made) -> Status {
+          for (const HourlyFiles::File& file : made.files) {
+            const std::string& key = remade.keys.emplace_back(target_.folder + file.name);
+            if (!wanted.contains(key)) continue;
+            TRIBUTARY_TRY(target_.files.put(key, file.content));
+            remade.has_untyped_values |= made.unparsed > 0 || !registered.warnings().empty();
+          }
+          return {};
+        }));
   }
   return {};
 }

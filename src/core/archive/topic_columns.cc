@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "tributary/archive/hourly_group.h"
 #include "tributary/base/parse_number.h"
 
 namespace tributary::archive {
@@ -45,8 +46,9 @@ Result<TopicColumns> columns_of_older_files(ObjectStore& store, const HourlyTopi
   }
   for (ListRequest request{topic.prefix() + "hourly-", "", ""};;) {
     TRIBUTARY_ASSIGN(Listing part, store.list(request));
-    if (std::ranges::any_of(part.objects,
-                            [](const Listing::Object& one) { return one.key.ends_with(".done"); }))
+    if (std::ranges::any_of(part.objects, [](const Listing::Object& one) {
+          return one.key.ends_with(".done") && !one.key.ends_with(kStyleSuffix);
+        }))
       return TopicColumns{ValueKind::kBytes};
     if (part.next.empty()) return TopicColumns();
     request.after = std::move(part.next);

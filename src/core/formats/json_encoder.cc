@@ -32,6 +32,7 @@ class JsonWalk {
   // Returns whether it has met a decimal or JSON text, which must keep digits that the parser may have
   // rounded.
   bool needs_all_digits() const { return needs_all_digits_; }
+  bool has_left_out() const { return has_left_out_; }
 
   bool put(ValueSchema::Use use, const element& json) {
     if (use.null_at >= 0) {
@@ -137,8 +138,10 @@ class JsonWalk {
 
   bool put_union(const ValueSchema::Type& type, const element& json) {
     const size_t before = out_.size(), branches = rules_ == JsonRules::kDefault ? 1 : type.fields.size();
+    const bool had_left_out = has_left_out_;
     for (size_t branch = 0; branch < branches && tries_left_ > 0; ++branch) {
       --tries_left_;
+      has_left_out_ = had_left_out;
       put_long(out_, static_cast<int64_t>(branch));
       if (put(type.fields[branch].use, json)) return true;
       out_.resize(before);
@@ -213,17 +216,22 @@ class JsonWalk {
     simdjson::dom::object object;
     if (json.get(object) != simdjson::SUCCESS) return false;
     auto member = object.begin();
-    return std::ranges::all_of(type.fields, [&](const ValueSchema::Field& field) {
+    size_t taken = 0;
+    for (const ValueSchema::Field& field : type.fields) {
       if (schema_.types[field.use.type].json_form == JsonForm::kOthers) return put_others(type, object);
       if (find(object, field.name, member)) {
         const size_t before = out_.size();
-        if (put(field.use, (member++).value())) return true;
+        ++taken;
+        if (put(field.use, (member++).value())) continue;
         if (!field.is_lenient) return false;
+        has_left_out_ = true;
         out_.resize(before);
       }
       if (field.missing) out_.insert(out_.end(), field.missing->begin(), field.missing->end());
-      return field.missing && out_.size() <= longest_;
-    });
+      if (!field.missing || out_.size() > longest_) return false;
+    }
+    has_left_out_ |= taken < object.size();
+    return true;
   }
 
   // They are the last field, which is null if there are none.
@@ -279,7 +287,7 @@ class JsonWalk {
   const ValueSchema& schema_;
   const std::vector<std::string_view>* numbers_;
   const JsonRules rules_;
-  bool needs_all_digits_ = false;
+  bool needs_all_digits_ = false, has_left_out_ = false;
   size_t tries_left_;  // of branches of unions
   const size_t longest_;
   std::vector<uint8_t>& out_;
@@ -296,13 +304,16 @@ bool JsonEncoder::encode(ByteView text, const ValueSchema& schema, ValueSchema::
   const simdjson::error_code error = parser_.parse(padded_.data(), text.size(), false).get(root);
   const size_t before = out.size();
   JsonWalk walk(schema, rules, text.size(), nullptr, out);
-  bool fits = error == simdjson::SUCCESS && walk.put(use, root);
+  bool fits = error == simdjson::SUCCESS && walk.put(use, root), has_left_out = walk.has_left_out();
   if (is_number_error(error) || (walk.needs_all_digits() && may_have_long_numbers(as_text(text)))) {
     out.resize(before);
     std::vector<std::string_view> numbers;
+    JsonWalk exact(schema, rules, text.size(), &numbers, out);
     fits = parser_.parse(set_numbers_aside(as_text(text), numbers)).get(root) == simdjson::SUCCESS &&
-           JsonWalk(schema, rules, text.size(), &numbers, out).put(use, root);
+           exact.put(use, root);
+    has_left_out = exact.has_left_out();
   }
+  if (fits && has_left_out) ++incomplete_values_;
   if (!fits) out.resize(before);
   return fits;
 }

@@ -34,8 +34,11 @@ void put_headers(std::vector<uint8_t>& out, const wire::RecordView& record) {
   put_long(out, 0);
 }
 
-std::string_view last_column(const ValueSchema& values) {
-  return values.is_beside_bytes ? "typed_value" : "unparsed";
+// The columns behind the headers. They have the value's bytes unless they stand beside those.
+std::vector<std::string> last_columns(const ValueSchema* values) {
+  if (values == nullptr) return {};
+  if (values->is_beside_bytes) return {"typed_value"};
+  return {"unparsed", "original"};
 }
 
 }  // namespace
@@ -43,10 +46,10 @@ std::string_view last_column(const ValueSchema& values) {
 std::string row_schema(const ValueSchema* values) {
   constexpr std::string_view kBytes = R"("bytes")";
   const bool is_beside = values != nullptr && values->is_beside_bytes;
-  const std::string last = values == nullptr
-                               ? ""
-                               : fmt::format(R"(,{{"name":"{}","type":["null",{}],"default":null}})",
-                                             last_column(*values), is_beside ? values->text : kBytes);
+  std::string last;
+  for (const std::string& name : last_columns(values))
+    last += fmt::format(R"(,{{"name":"{}","type":["null",{}],"default":null}})", name,
+                        is_beside ? values->text : kBytes);
   return fmt::format(
       R"({{"type":"record","name":"{}","fields":[{{"name":"topic","type":"string"}},)"
       R"({{"name":"partition","type":"int"}},{{"name":"offset","type":"long"}},)"
@@ -75,7 +78,8 @@ ValueSchema row_types(const ValueSchema* values) {
        {"key", bytes},
        {"value", is_beside ? bytes : typed},
        {"headers", {rows.add({.kind = Kind::kArray, .items = header})}}}};
-  if (values != nullptr) row.fields.push_back({std::string(last_column(*values)), is_beside ? typed : bytes});
+  for (const std::string& name : last_columns(values))
+    row.fields.push_back({name, is_beside ? typed : bytes});
   rows.root = rows.add(std::move(row));
   return rows;
 }
@@ -98,13 +102,20 @@ void RowWriter::write(const wire::BatchView& batch, const wire::RecordView& reco
     if (!values_) return;
   }
   put_long(out, record.value ? 1 : 0);
-  const bool fits =
-      !record.value || (encode_ ? encode_(record, out) : encoder_.encode(*record.value, *values_, out));
-  if (!fits) out.back() = 0;  // null after all
+  const Fit fit = record.value ? put_value(record, out) : Fit::kAll;
+  if (fit == Fit::kNothing) out.back() = 0;  // null after all
   if (values_->is_beside_bytes) return;
   put_headers(out, record);
-  put_nullable_bytes(out, fits ? std::nullopt : record.value);
-  if (!fits) ++unparsed_;
+  put_nullable_bytes(out, fit == Fit::kNothing ? record.value : std::nullopt);
+  put_nullable_bytes(out, fit == Fit::kPart ? record.value : std::nullopt);
+  if (fit == Fit::kNothing) ++unparsed_;
+}
+
+Fit RowWriter::put_value(const wire::RecordView& record, std::vector<uint8_t>& out) {
+  if (encode_) return encode_(record, out);
+  const uint64_t incomplete = encoder_.incomplete_values();
+  if (!encoder_.encode(*record.value, *values_, out)) return Fit::kNothing;
+  return encoder_.incomplete_values() > incomplete ? Fit::kPart : Fit::kAll;
 }
 
 }  // namespace tributary::formats

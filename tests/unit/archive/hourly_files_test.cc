@@ -189,6 +189,8 @@ TEST(HourlyFiles, ValuesOfASchema_AreTyped) {
   wire::BatchBuilder builder({});
   for (const char* value : {R"({"id": 7})", "no JSON"}) builder.append(0, std::nullopt, as_bytes(value));
   builder.append(0, std::nullopt, std::nullopt);
+  constexpr std::string_view kWider = R"({"note": "kept", "id": 8})";
+  builder.append(0, std::nullopt, as_bytes(kWider));
   Batches log;
   log.add(builder.build());
   HourlyOptions options;
@@ -201,15 +203,16 @@ TEST(HourlyFiles, ValuesOfASchema_AreTyped) {
   EXPECT_THAT(content.metadata.at("avro.schema"),
               HasSubstr(R"({"name":"value","type":["null",{"type":"record","name":"Order")"));
   AvroCursor in(content.rows);
-  const std::optional<int64_t> ids[] = {7, std::nullopt, std::nullopt};
-  const std::optional<std::string> unparsed[] = {std::nullopt, "no JSON", std::nullopt};
-  for (int i = 0; i < 3; ++i) {
+  const std::optional<int64_t> ids[] = {7, std::nullopt, std::nullopt, 8};
+  const std::optional<std::string> unparsed[] = {std::nullopt, "no JSON", std::nullopt, std::nullopt};
+  for (int i = 0; i < 4; ++i) {
     EXPECT_EQ(in.text(), "orders");
     for (const int64_t expected : {3, i, 0, 0})
       EXPECT_EQ(in.number(), expected);  // up to the key, which is null
     EXPECT_EQ(in.number() == 0 ? std::nullopt : std::optional(in.number()), ids[i]);
     EXPECT_EQ(in.number(), 0) << "no headers";
     EXPECT_EQ(in.nullable(), unparsed[i]);
+    EXPECT_EQ(in.nullable(), i == 3 ? std::optional<std::string>(kWider) : std::nullopt) << "the original";
   }
 }
 

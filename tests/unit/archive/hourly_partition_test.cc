@@ -38,6 +38,21 @@ TEST_F(HourlyTiming, SchemaThatCannotBeRead_FailsBeforeTheHourEnds) {
   EXPECT_EQ(write(topic, oclock(9, 1)).error().message, "no schema");
 }
 
+TEST_F(HourlyTiming, UnfinishedFiles_KeepTheirNamesWhenTheSettingsChange) {
+  const HourlyTopic topic = create();
+  upload(topic, {0, 5}, oclock(1));
+  ASSERT_TRUE(write(topic, oclock(3)));
+  const std::string decision = store_.list({decisions_folder(topic.partition(0)), "", ""})->objects.at(0).key;
+  ASSERT_TRUE(store_.remove(decision + ".done"));  // the broker has stopped before this note
+  target_.options.layout = HourlyLayout::kHive;
+  target_.options.format = formats::FileFormat::kParquet;
+  target_.options.zone = load_zone("Asia/Kolkata").value();
+  upload(topic, {5, 7}, oclock(1));
+  ASSERT_TRUE(write(topic, oclock(3)));
+  EXPECT_EQ(rows("files/t/hourly/"), values_in({{0, 5}}));
+  EXPECT_EQ(rows("files/t/dt="), values_in({{5, 7}}));
+}
+
 TEST_F(HourlyRestore, SameName_AddsOnlyWhatHadNoFiles) {
   const HourlyTopic old = create();
   upload(old, {0, 8}, oclock(1));

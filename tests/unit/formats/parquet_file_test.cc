@@ -58,7 +58,7 @@ std::vector<std::string> fields_of(const ParquetContent& content) {
   std::vector<std::string> fields;
   for (const std::string& row : content.rows) {
     const size_t begin = row.find(R"("value":{"f":)") + 13,
-                 end = row.rfind(R"(},"headers":[],"unparsed":null})");
+                 end = row.rfind(R"(},"headers":[],"unparsed":null,)");
     fields.push_back(end == std::string::npos ? row : row.substr(begin, end - begin));
   }
   return fields;
@@ -113,8 +113,10 @@ TEST(ParquetFile, OtherValues_AreNullWithTheirBytes) {
   const std::string place = R"({"topic":"t","partition":1,"offset":)";
   EXPECT_THAT(ParquetContent(file).rows,
               testing::ElementsAre(
-                  place + R"(0,"timestamp":7,"key":null,"value":null,"headers":[],"unparsed":"no JSON"})",
-                  place + R"(1,"timestamp":7,"key":null,"value":{"f":1},"headers":[],"unparsed":null})"));
+                  place + R"(0,"timestamp":7,"key":null,"value":null,"headers":[],"unparsed":"no JSON",)"
+                          R"("original":null})",
+                  place + R"(1,"timestamp":7,"key":null,"value":{"f":1},"headers":[],"unparsed":null,)"
+                          R"("original":null})"));
 }
 
 TEST(ParquetFile, LogicalTypes_AreThereForReadersOfAnyAge) {
