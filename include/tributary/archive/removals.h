@@ -1,8 +1,7 @@
 // The archive keeps records that have left their topic. A leader marks those that must not come back:
 //
 //   - DeleteRecords has removed them, or a retention that was lowered and soon raised again, which is the
-//   other
-//     way to purge a topic. Restores, replays and consumers leave them out (mark_trimmed()).
+//     other way to purge a topic. Restores, replays and consumers leave them out (mark_trimmed()).
 //   - The retention of a tiered topic had expired them before it was raised. Consumers do not get them again
 //     (TieringMark), but restores do.
 #pragma once
@@ -13,13 +12,7 @@
 
 namespace tributary::archive {
 
-// The limits of what consumers can read. -1: no limit.
-struct Retention {
-  int64_t ms = -1, bytes = -1;
-
-  static Retention of(const storage::LogConfig& config);
-  bool keeps_more_than(const Retention& other) const;  // by one of the limits
-};
+using storage::Retention;
 
 // A tiered partition at the moment when its retention was raised.
 struct RaisedRetention {
@@ -45,8 +38,6 @@ Status store_removals(ObjectStore& store, const PartitionAddress& address, Leade
 // Collects the Removals of one term as leader. It does no IO.
 class RemovalWatch {
  public:
-  static constexpr int64_t kLongestPurgeMs = 24 * 3600 * 1000;  // from lowering the retention to raising it
-
   void trim(Offset until) { trimmed_ = std::max(trimmed_, until); }
   // To be called when the term begins, and after each change of the log's settings.
   void on_config(const storage::Log& log, TimestampMs now);
@@ -59,7 +50,6 @@ class RemovalWatch {
  private:
   struct Lowering {
     TimestampMs time = 0;
-    Offset log_start = 0;
     Retention before;
   };
 

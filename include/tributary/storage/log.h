@@ -392,6 +392,9 @@ class Log {
   // The records below this offset had already expired when a client deleted others. It survives a restart.
   Offset deleted_from() const;
   Status note_deleted_from(Offset offset);
+  // A retention that was lowered and soon raised again has deleted the records below this offset. It survives
+  // a restart, and is never above the log start.
+  Offset purged_until() const;
 
   // The log has no positions of links (link/position.h) from this offset on.
   Offset positions_end() const;

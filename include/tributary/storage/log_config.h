@@ -54,4 +54,15 @@ struct LogConfig {
   bool operator==(const LogConfig&) const = default;
 };
 
+// The limits of what consumers can read. -1: no limit.
+struct Retention {
+  int64_t ms = -1, bytes = -1;
+
+  static Retention of(const LogConfig& config);
+  bool keeps_more_than(const Retention& other) const;  // by one of the limits
+};
+
+// To lower the retention, and to raise it again within this time, purges a topic.
+inline constexpr int64_t kLongestPurgeMs = 24 * 3600 * 1000;
+
 }  // namespace tributary::storage

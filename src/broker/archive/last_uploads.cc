@@ -297,8 +297,8 @@ Status LastUploads::keep_manifest(const Kept& kept) {
     manifest.is_restoring = stored.manifest.is_restoring;
   }
   if (manifest.is_tiered()) TRIBUTARY_TRY(archive::mark_backup(store, cluster_id, topic, id));
-  // DepartedTopics marks only the topics that it finds in the store.
-  if (stored.written == 0 && stored.deleted == 0)
+  // DepartedTopics marks only the topics that it finds in the store, with the time at which it finds them.
+  if (stored.deleted == 0 || stored.deleted > kept.log.deleted)
     TRIBUTARY_TRY(archive::mark_deleted(store, cluster_id, topic, id, kept.log.deleted));
   if (stored.has_manifest && manifest == stored.manifest) return {};
   // A later topic of this name must have the later manifest, however long this upload has waited.

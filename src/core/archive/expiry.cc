@@ -133,7 +133,7 @@ class Pass {
     TRIBUTARY_ASSIGN(const SegmentListing stored,
                      rule_.most_bytes < 0 ? list_marks(store_, address) : list_segments(store_, address, 0));
     const Timeline timeline = Timeline::of(stored);
-    Offset end = timeline.deleted_until();
+    Offset end = std::max(timeline.deleted_until(), stored.tiering ? stored.tiering->start.value_or(0) : 0);
     uint64_t newer = 0;
     for (const Piece& piece : timeline.pieces() | std::views::reverse) {
       newer += piece.object.size;

@@ -56,7 +56,7 @@ Result<bool> finish_partition(ObjectStore& store, const PartitionAddress& addres
   task.joins_segments = true;
   task.marks = first.marks;
   task.absent = term.absent;
-  task.removals.trimmed = log.deleted_until();
+  task.removals.trimmed = std::max(log.deleted_until(), log.purged_until());
   TRIBUTARY_TRY(upload(store, address, task, {}, 0, now));
   task.marks.reset();
   task.absent.clear();

@@ -5,8 +5,6 @@
 namespace tributary::archive {
 namespace {
 
-bool is_higher(int64_t limit, int64_t other) { return other >= 0 && (limit < 0 || limit > other); }
-
 // Kafka Streams trims its topics twice a minute, so a leader keeps only its last mark. If the store refuses
 // to delete, the earlier ones do no harm.
 Status store_trim(ObjectStore& store, const PartitionAddress& address, LeaderEpoch epoch,
@@ -30,15 +28,6 @@ Status store_raises(ObjectStore& store, const PartitionAddress& address, LeaderE
 
 }  // namespace
 
-Retention Retention::of(const storage::LogConfig& config) {
-  if (config.remote_storage) return {config.total_retention_ms, config.total_retention_bytes};
-  return config.delete_policy ? Retention{config.retention_ms, config.retention_bytes} : Retention{};
-}
-
-bool Retention::keeps_more_than(const Retention& other) const {
-  return is_higher(ms, other.ms) || is_higher(bytes, other.bytes);
-}
-
 Status store_removals(ObjectStore& store, const PartitionAddress& address, LeaderEpoch epoch,
                       const SegmentListing& marks, const Removals& removals) {
   if (removals.trimmed > 0) TRIBUTARY_TRY(store_trim(store, address, epoch, marks, removals));
@@ -49,17 +38,16 @@ void RemovalWatch::on_config(const storage::Log& log, TimestampMs now) {
   constexpr size_t kMostRaises = 64;  // while the store fails
   const Retention retention = Retention::of(log.config());
   const Retention before = std::exchange(retention_, retention).value_or(retention);
-  if (lowering_ && now - lowering_->time > kLongestPurgeMs) lowering_.reset();
+  if (lowering_ && now - lowering_->time > storage::kLongestPurgeMs) lowering_.reset();
   if (retention.keeps_more_than(before)) {
     const std::optional<Lowering> lowering = std::exchange(lowering_, std::nullopt);
-    if (!log.config().remote_storage) {
-      if (lowering && log.start_offset() > lowering->log_start) trim(log.start_offset());
-    } else if (log.start_offset() > 0 && raises_.size() < kMostRaises) {
+    if (log.config().remote_storage && log.start_offset() > 0 && raises_.size() < kMostRaises) {
       raises_.push_back({now, log.start_offset(), log.size_bytes(), before});
       if (lowering) raises_.back().before_lowering = lowering->before;
     }
   }
-  if (!lowering_ && before.keeps_more_than(retention)) lowering_ = {now, log.start_offset(), before};
+  if (!lowering_ && before.keeps_more_than(retention)) lowering_ = {now, before};
+  trim(log.purged_until());
 }
 
 void RemovalWatch::on_stored(const Removals& removals) {

@@ -129,7 +129,11 @@ struct Log::Impl {
   // log_deletions.cc
   Status set_deleted_until(Offset until);
   Status note_unarchived_removals(Offset below);
-  Status store_offset(std::string_view file, Offset offset);
+  Status store_numbers(std::string_view file, std::initializer_list<int64_t> numbers);
+  Status store_offset(std::string_view file, Offset offset) { return store_numbers(file, {offset}); }
+  void watch_for_purge(const Retention& next);
+  void store_purge();
+  Status read_purge();
   Status read_deletions(Offset cleaned_below);
   void forget_deletions_above_start();
   Status set_deleted_from(Offset offset);
@@ -174,6 +178,11 @@ struct Log::Impl {
   Offset start_offset = 0;
   Offset deleted_until = 0;  // not above start_offset
   Offset deleted_from = 0;
+  struct Purge {
+    TimestampMs lowered_ms = 0;  // 0: the retention has not been lowered since it was last raised
+    Offset lowered_start = 0;    // of the log at that time
+    Offset until = 0;
+  } purge;
   Offset end_offset = 0;
   std::shared_ptr<const SegmentList> sealed = std::make_shared<const SegmentList>();
   std::unique_ptr<ActiveSegment> active;

@@ -71,6 +71,23 @@ void purged_by_retention(Site& site) {
   EXPECT(restored(site, "whole", "--include-deleted") == Words(Range{0, 300}));
 }
 
+void purge_outlasts_restarts_and_an_outage(Site& site) {
+  back_up(site, 2);
+  site.tool("topic alter-config orders --set retention.ms=1");
+  leave_disks(site, "orders", 200);
+  site.stop({1});
+  site.start_alone();
+  deny("PUT", "/trimmed-");
+  site.tool("topic alter-config orders --delete retention.ms");
+  os::sleep(kSecond);
+  site.stop({1});
+  admit_all();
+  site.start_alone();
+  write_hour(site, "orders", 2);
+  wait_for_upload("orders", 300);
+  EXPECT(restored(site, "copy") == Words(Range{200, 300}));
+}
+
 void raised_retention_keeps_the_backup(Site& site) {
   back_up(site, 2, "-c retention.ms=1");
   leave_disks(site, "orders", 200);
@@ -225,11 +242,11 @@ void mirror_has_the_records_of_a_second_restore(Site& site) {
 
 const Subject kSubject("archive-erasure",
                        {SCENARIO(trimmed_records), SCENARIO(trimmed_while_the_store_fails),
-                        SCENARIO(purged_by_retention), SCENARIO(raised_retention_keeps_the_backup),
-                        SCENARIO(tiered_retention_is_raised), SCENARIO(deleted_keys),
-                        SCENARIO(exact_time_range), SCENARIO(transactions_end_after_the_range),
-                        SCENARIO(records_without_timestamps), SCENARIO(name_is_taken_again),
-                        SCENARIO(mirror_has_the_records_of_a_second_restore)});
+                        SCENARIO(purged_by_retention), SCENARIO(purge_outlasts_restarts_and_an_outage),
+                        SCENARIO(raised_retention_keeps_the_backup), SCENARIO(tiered_retention_is_raised),
+                        SCENARIO(deleted_keys), SCENARIO(exact_time_range),
+                        SCENARIO(transactions_end_after_the_range), SCENARIO(records_without_timestamps),
+                        SCENARIO(name_is_taken_again), SCENARIO(mirror_has_the_records_of_a_second_restore)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_erasure
