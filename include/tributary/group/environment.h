@@ -63,6 +63,8 @@ class Environment : public coordinator::Environment {
   // are refused.
   virtual int32_t partition_count(std::string_view topic) const = 0;
   virtual Uuid topic_id(std::string_view topic) const = 0;
+  virtual LeaderEpoch first_leader_epoch(
+      std::string_view topic) const = 0;  // lower ones were of a deleted topic
   // Returns "" if there is no such topic. The name is valid until the coordinator returns.
   virtual std::string_view topic_name(const Uuid& id) const = 0;
   virtual std::optional<int64_t> topic_hash(std::string_view topic) const = 0;  // see metadata_hash.h

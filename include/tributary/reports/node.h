@@ -38,6 +38,9 @@ struct Cut {
 inline constexpr std::string_view kReach = "tributary.reach.";
 inline constexpr const char *kReached = "yes", *kNotReached = "no";
 
+// The name of a topic follows. The answer is no JSON, but why it may not be deleted. It is missing if it may.
+inline constexpr std::string_view kUndeletable = "tributary.undeletable/";
+
 // Who this node is at the other brokers, and at the controllers; and who these are.
 inline constexpr std::string_view kOwnLogins = "tributary.own.logins";
 struct OwnLogin {

@@ -8,6 +8,7 @@
 #include "links/links.h"
 #include "shard/access_control.h"
 #include "shard/health_report.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/reports/activity.h"
 #include "tributary/reports/archive.h"
 
@@ -49,6 +50,11 @@ void tell_reach(Shard& shard, std::string_view broker, reports::TakeParts done) 
   try_to_reach(shard.services().cluster, broker, std::move(done));
 }
 
+void tell_undeletable(Shard& shard, std::string_view topic, reports::TakeParts done) {
+  std::string why = control::why_undeletable(*shard.image(), shard.values(), std::string(topic));
+  done(why.empty() ? reports::Parts() : reports::Parts{std::move(why)});
+}
+
 void tell_links(Shard& shard, std::string_view, reports::TakeParts done) {
   LinkService& service = shard.services().links;
   ask_links(service, [&service, done = std::move(done)](const LinksReport& links) {
@@ -82,6 +88,7 @@ const ServedReport kServedReports[] = {
     {.name = reports::kHealth, .tell = tell_health},
     {.name = reports::kCuts, .ask = tell_cuts},
     {.name = reports::kReach, .ask = tell_reach},
+    {.name = reports::kUndeletable, .ask = tell_undeletable},
     {.name = reports::kLinks, .ask = tell_links},
     {.name = reports::kFailbacks, .ask = tell_failbacks},
     {.name = reports::kActivity, .right = right_for_activity, .ask = ask_activity},

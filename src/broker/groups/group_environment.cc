@@ -82,6 +82,10 @@ group::GroupSettings GroupEnvironment::settings(group::GroupType type, std::stri
 
 group::Revisions GroupEnvironment::revisions() const { return shard_.groups().cluster().revisions(); }
 
+LeaderEpoch GroupEnvironment::first_leader_epoch(std::string_view topic) const {
+  return shard_.image()->first_leader_epoch(topic);
+}
+
 std::optional<group::PartitionCut> GroupEnvironment::cut_of(std::string_view topic, int32_t partition) const {
   return shard_.groups().cuts().cut_of(*shard_.image(), topic, partition);
 }

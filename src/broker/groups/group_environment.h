@@ -20,6 +20,7 @@ class GroupEnvironment final : public LogEnvironment<group::Environment> {
   void for_each_topic(const std::function<void(std::string_view)>& visit) const override;
   group::GroupSettings settings(group::GroupType type, std::string_view group) const override;
   group::Revisions revisions() const override;
+  LeaderEpoch first_leader_epoch(std::string_view topic) const override;
   std::optional<group::PartitionCut> cut_of(std::string_view topic, int32_t partition) const override;
   TimestampMs failed_back_ms(std::string_view topic) const override;
   void ask_share_coordinator(share::Command command, share::Done done) override;

@@ -94,7 +94,11 @@ void Offsets::commit_topic(Group& group, const RequestInfo& info, const wire::Of
     const auto verdict = [&] {
       if (nameless) return ErrorCode::kUnknownTopicId;
       const bool exists = partition.partition_index >= 0 && partition.partition_index < count;
-      if (!exists) return ErrorCode::kUnknownTopicOrPartition;
+      // The group would skip the first records of the topic that has taken the name.
+      const bool is_for_deleted =
+          partition.committed_leader_epoch >= 0 &&
+          partition.committed_leader_epoch < raw(environment.first_leader_epoch(topic.name));
+      if (!exists || is_for_deleted) return ErrorCode::kUnknownTopicOrPartition;
       if (!work.verdict) work.verdict = may_commit(group, info, request);
       if (*work.verdict != ErrorCode::kNone) return *work.verdict;
       const auto limit = static_cast<size_t>(groups_.config().offset_metadata_max_bytes);

@@ -6,6 +6,7 @@
 #include "planner.h"
 #include "topic_settings.h"
 #include "tributary/config/validate.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/wire/schema_topics.h"
 
@@ -185,6 +186,12 @@ MirrorSettings Planner::settings_for(const PlannedTopic& planned, MirrorTopic& r
       settings.add_remark(fmt::format("{} is not copied, because the link copies no schemas", name));
     if (auto own = own_setting(planned.into, name)) settings.values[name] = *own;
   }
+  // A mirror gets the protection of its source, and only an operator takes it away.
+  const std::string protection(control::kProtectedSetting);
+  if (auto own = own_setting(planned.into, protection))
+    settings.values[protection] = *own;
+  else if (settings.values[protection] != "true")
+    settings.values.erase(protection);
   if (planned.into == wire::kSchemasTopic) settings.values["flush.messages"] = "1";
   // A topic that has failed back will be the original again, on disks that were made for its retention.
   if (here_.image.find_topic(planned.into) && !planned.lineage.empty() &&

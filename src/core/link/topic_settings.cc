@@ -13,7 +13,7 @@
 namespace tributary::link {
 namespace {
 
-constexpr std::array<std::string_view, 22> kMirroredConfigs{"cleanup.policy",
+constexpr std::array<std::string_view, 23> kMirroredConfigs{"cleanup.policy",
                                                             "compression.gzip.level",
                                                             "compression.lz4.level",
                                                             "compression.type",
@@ -34,7 +34,8 @@ constexpr std::array<std::string_view, 22> kMirroredConfigs{"cleanup.policy",
                                                             "schema.validation.value",
                                                             "segment.bytes",
                                                             "segment.jitter.ms",
-                                                            "segment.ms"};
+                                                            "segment.ms",
+                                                            "tributary.protected"};
 
 // Returns the nearest allowed number. Null if the value is no number, or if the setting has no bounds.
 std::optional<std::string> within_bounds(const std::string& name, const std::string& value) {

@@ -61,6 +61,7 @@ class MemoryEnvironment : public Environment {
     const auto found = cuts.find(TopicPartitionView{topic, partition});
     return found == cuts.end() ? std::nullopt : std::optional(found->second);
   }
+  LeaderEpoch first_leader_epoch(std::string_view) const override { return {}; }
   TimestampMs failed_back_ms(std::string_view) const override { return 0; }
   std::map<TopicPartition, PartitionCut, TopicPartitionLess> cuts;
   void ask_share_coordinator(share::Command command, share::Done done) override {

@@ -170,6 +170,11 @@ Status ImageBuilder::Handlers::on(ImageBuilder& builder, const wire::metadata::P
   if (record.partition_id < 0) {
     return fail(Errc::kCorruption, "a metadata record has a negative partition number");
   }
+  // A controller that has not known the deleted topic of this name has begun again at 0.
+  if (record.leader_epoch < raw(builder.state_.first_leader_epoch(topic->name))) {
+    builder.state_.first_epochs_.erase(topic->name);
+    builder.state_.older_first_epochs_.erase(topic->name);
+  }
   const size_t index = static_cast<size_t>(record.partition_id);
   if (index < topic->partitions.size()) {
     builder.count(topic->partitions[index], -1);

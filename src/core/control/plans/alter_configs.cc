@@ -16,6 +16,7 @@
 #include "tributary/base/parse_number.h"
 #include "tributary/config/validate.h"
 #include "tributary/control/config_requests.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/records/metadata.h"
@@ -357,8 +358,12 @@ Checked<void> alter(ConfigAlterer& alterer, const wire::AlterConfigsRequest::Alt
     next.insert_or_assign(std::string(config.name), std::string(*config.value));
     touched.insert(config.name);
   }
-  return alterer.change(type, resource.resource_name, alterer.present(type, resource.resource_name),
-                        std::move(next), touched, resource.unknown_tags);
+  // This request removes the settings that it does not name. A tool that knows of no protection must not end
+  // it.
+  const ConfigMap present = alterer.present(type, resource.resource_name);
+  if (const auto own = present.find(kProtectedSetting); own != present.end()) next.insert(*own);
+  return alterer.change(type, resource.resource_name, present, std::move(next), touched,
+                        resource.unknown_tags);
 }
 
 // Only the controller checks these, because a broker's image can be behind that of the request's sender.

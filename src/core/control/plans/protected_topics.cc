@@ -11,6 +11,8 @@
 namespace tributary::control {
 namespace {
 
+constexpr std::string_view kDefaultSuffix = ".unparsable";  // of the dead-letter topics of links
+
 nlohmann::json member_of(const nlohmann::json& object, const char* name) {
   return object.is_object() ? object.value(name, nlohmann::json()) : nlohmann::json();
 }
@@ -21,6 +23,20 @@ bool is_being_replaced(const ConfigMap* defaults, const std::string& topic) {
   const nlohmann::json record = read_json(text != nullptr ? *text : "");
   return find_value(defaults, "tributary.recovery." + topic) != nullptr ||
          (member_of(record, "link") == "@archive" && member_of(record, "state") != "promoted");
+}
+
+// An aggregation flow that names no dead-letter topic has one for each of its targets.
+bool has_dead_letter_topic(const nlohmann::json& flow, std::string_view link, std::string_view topic) {
+  constexpr std::string_view kAnyTopic = "{topic}", kLink = "{link}";
+  if (const std::string named = text_member(flow, "dead_letter"); !named.empty()) return named == topic;
+  if (text_member(flow, "mode") != "gather" || !topic.ends_with(kDefaultSuffix)) return false;
+  topic.remove_suffix(kDefaultSuffix.size());
+  std::string into = text_member(flow, "into");
+  for (size_t at = 0; (at = into.find(kLink)) != std::string::npos;) into.replace(at, kLink.size(), link);
+  const size_t first = into.find(kAnyTopic);
+  if (first == std::string::npos) return into.empty() || into == topic;
+  return topic.starts_with(into.substr(0, first)) &&
+         topic.ends_with(into.substr(into.rfind(kAnyTopic) + kAnyTopic.size()));
 }
 
 // Returns who writes dead letters to the topic, or an empty text.
@@ -35,10 +51,11 @@ std::string writer_of_dead_letters(const Image& image, const ConfigMap* defaults
   if (defaults == nullptr) return {};
   for (auto at = defaults->lower_bound(kLinkPrefix);
        at != defaults->end() && at->first.starts_with(kLinkPrefix); ++at) {
-    if (at->second.find(topic) == std::string::npos) continue;
+    if (!topic.ends_with(kDefaultSuffix) && at->second.find(topic) == std::string::npos) continue;
+    const std::string link = at->first.substr(kLinkPrefix.size());
     for (const nlohmann::json& flow : member_of(read_json(at->second), "flows")) {
-      if (member_of(flow, "dead_letter") == topic)
-        return fmt::format("link {}. Change or delete the link first", at->first.substr(kLinkPrefix.size()));
+      if (flow.is_object() && has_dead_letter_topic(flow, link, topic))
+        return fmt::format("link {}. Change or delete the link first", link);
     }
   }
   return {};

@@ -8,6 +8,7 @@
 #include "common/typed_time.h"
 #include "topics/declared_topics.h"
 #include "tributary/archive/hourly_topic.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/link/hold.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/ops/archive_watch.h"
@@ -222,7 +223,7 @@ Result<bool> create_paused(Session& session, const RestoreOptions& options, cons
 
 // An operator may have changed the topic that the restored one replaces. It has no configs any more if the
 // brokers have deleted it already, for another command.
-Status note_replaced_configs(Session& session, const RestoreOrder& order) {
+Status note_replaced_configs(Session& session, RestoreOrder& order) {
   constexpr int8_t kDynamicTopicConfig = 1;
   wire::DescribeConfigsRequest request;
   request.resources.push_back(
@@ -232,6 +233,8 @@ Status note_replaced_configs(Session& session, const RestoreOrder& order) {
   std::vector<std::string> replaced;
   for (const auto& result : answer->results) {
     for (const auto& entry : result.configs) {
+      if (entry.name == control::kProtectedSetting && entry.value == "true")
+        order.configs[std::string(entry.name)] = "true";
       const auto restored = order.configs.find(std::string(entry.name));
       if (entry.config_source == kDynamicTopicConfig &&
           (restored == order.configs.end() || restored->second != entry.value))

@@ -11,6 +11,7 @@
 #include "tributary/ops/spans.h"
 #include "tributary/ops/topic_verbs.h"
 #include "tributary/ops/topics.h"
+#include "tributary/reports/node.h"
 #include "tributary/wire/messages/create_partitions.h"
 #include "tributary/wire/messages/delete_topics.h"
 #include "tributary/wire/schema_topics.h"
@@ -107,24 +108,31 @@ std::set<std::string> find_protected(Session& session, const Metadata& topics) {
   return names;
 }
 
+std::string why_undeletable(Session& session, const ConfigResource& broker, const std::string& topic) {
+  const std::string key = std::string(reports::kUndeletable) + topic;
+  auto values = read_config_values(session.cluster(), broker, {key});
+  return values ? (*values)[key] : "";
+}
+
 // DeleteTopics cannot only check a request. A topic whose leaders are down can be deleted all the same.
 Result<std::vector<TopicOutcome>> preview_topic_deletion(Session& session, const Metadata& topics) {
   TRIBUTARY_ASSIGN(const int32_t controller, session.cluster().controller());
-  const bool is_disabled =
-      read_config(session.cluster(), {ConfigResource::Type::kBroker, std::to_string(controller)},
-                  "delete.topic.enable") == "false";
+  const ConfigResource broker{ConfigResource::Type::kBroker, std::to_string(controller)};
+  const bool is_disabled = read_config(session.cluster(), broker, "delete.topic.enable") == "false";
   const auto spans = list_spans(session.cluster(), topics, {});
   if (!spans && spans.error().code == Errc::kCancelled) return tl::unexpected(spans.error());
   const std::set<std::string> guarded = find_protected(session, topics);
   std::vector<TopicOutcome> outcomes;
   for (const TopicInfo& topic : topics.topics) {
     using Verdict = std::pair<wire::ErrorCode, std::string_view>;
+    const std::string in_use = why_undeletable(session, broker, topic.name);
     const auto [code, why] =
         is_disabled ? Verdict(wire::ErrorCode::kTopicDeletionDisabled, "delete.topic.enable is false")
         : guarded.contains(topic.name)
             ? Verdict(wire::ErrorCode::kPolicyViolation,
                       "the topic is protected; set tributary.protected=false for it first")
-            : Verdict(topic.error, "");
+        : !in_use.empty() ? Verdict(wire::ErrorCode::kPolicyViolation, in_use)
+                          : Verdict(topic.error, "");
     outcomes.push_back(reported_outcome(session.report, topic.name, code, why));
     outcomes.back().id = topic.id;
     if (code != wire::ErrorCode::kNone) continue;
@@ -205,7 +213,7 @@ Result<std::vector<ConfigOutcome>> topic_alter_config(Session& session, const To
   TRIBUTARY_ASSIGN(const auto changes, changes_of(options));
   TRIBUTARY_ASSIGN(const Metadata found, find_topics(session, options.topics.names, options.topics.regex));
   const auto followed = std::ranges::find_if(changes, [](const ConfigChange& change) {
-    return !change.name.starts_with("retention.") &&
+    return !change.name.starts_with("retention.") && change.name != control::kProtectedSetting &&
            std::ranges::count(link::mirrored_configs(), change.name) > 0;
   });
   if (followed != changes.end())

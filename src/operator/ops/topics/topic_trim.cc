@@ -6,6 +6,7 @@
 #include "common/typed_time.h"
 #include "common/wording.h"
 #include "topics/record_losses.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/links.h"
@@ -104,6 +105,20 @@ Status send_trims(Session& session, std::vector<PlannedTrim> trims, std::vector<
   }
 }
 
+// The brokers' response has no message.
+std::string_view why_untrimmable(Session& session, const std::string& topic) {
+  const auto config = [&](std::string_view name) {
+    return read_config(session.cluster(), {ConfigResource::Type::kTopic, topic}, std::string(name));
+  };
+  if (topic.starts_with(wire::kLinkedSchemasPrefix))
+    return "records cannot be decoded without the schemas in this topic";
+  if (config(control::kProtectedSetting) == "true")
+    return "the topic is protected; set tributary.protected=false for it first";
+  return config("cleanup.policy") == "compact"
+             ? "the topic is only compacted; add delete to its cleanup.policy first"
+             : "";
+}
+
 // A user who may not read the brokers' configs gets no warning here, but the failback also checks.
 void warn_if_mirror(Session& session, const std::string& topic) {
   const auto record = read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, mirror_key(topic));
@@ -138,15 +153,9 @@ Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOpt
   TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics.names, false));
   keep_partitions(session, topics, chosen);
   std::erase_if(topics.topics, [&](const TopicInfo& topic) {
-    const auto policy =
-        read_config(session.cluster(), {ConfigResource::Type::kTopic, topic.name}, "cleanup.policy");
-    const bool has_schemas = topic.name.starts_with(wire::kLinkedSchemasPrefix);
-    if (!has_schemas && policy != "compact") return false;
-    session.report.failure(topic.name, wire::ErrorCode::kPolicyViolation,
-                           has_schemas
-                               ? "records cannot be decoded without the schemas in this topic"
-                               : "the topic is only compacted; add delete to its cleanup.policy first");
-    return true;
+    const std::string_view why = why_untrimmable(session, topic.name);
+    if (!why.empty()) session.report.failure(topic.name, wire::ErrorCode::kPolicyViolation, why);
+    return !why.empty();
   });
   for (const TopicInfo& topic : topics.topics) warn_if_mirror(session, topic.name);
   return plan(session, topics, bound);

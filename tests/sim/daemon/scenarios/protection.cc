@@ -2,6 +2,7 @@
 #include <fstream>
 
 #include "scenarios/clients.h"
+#include "tributary/wire/messages/offset_commit.h"
 
 namespace tributary::sim::daemon::protection {
 namespace {
@@ -16,7 +17,7 @@ void protected_topic_keeps_its_records(Site& site) {
               {"orders: POLICY_VIOLATION", "tributary.protected=false"}));
   const std::string id = site.json("topic describe orders").at(0).at("topic_id");
   EXPECT(says(site.attempt("topic delete orders --topic-id={}", id), 1, {"POLICY_VIOLATION"}));
-  EXPECT(says(site.attempt("topic trim-prefix orders -o end --no-confirm"), 1, {"POLICY_VIOLATION"}));
+  EXPECT(says(site.attempt("topic trim-prefix orders -o end --dry-run"), 1, {"is protected"}));
   site.expect_records("orders", Range{0, 10});
   EVENTUALLY(!has(site.tool("topic list"), "spare"));
   site.tool("topic alter-config orders --set tributary.protected=false");
@@ -50,9 +51,16 @@ void dead_letter_topics_in_use_are_protected(Site& site) {
                   {"filter", R"(json("/event") == "win")"},
                   {"unparsable", "dead-letter"},
                   {"dead_letter", "unreadable"}};
-  std::ofstream("link.json") << Json{{"bootstrap", {site.address(2)}}, {"flows", {flow}}};
+  const Json plain{{"name", "plain"}, {"topics", "bids"}, {"mode", "gather"}, {"into", "{link}.{topic}"}};
+  std::ofstream("link.json") << Json{{"bootstrap", {site.address(2)}}, {"flows", {flow, plain}}};
+  here.tool("topic create eu.bids.unparsable us.bids.unparsable");
   here.tool("link create eu --file link.json");
-  EXPECT(says(here.attempt("topic delete dlq.jobs unreadable"), 1, {R"(share group "workers")", "link eu"}));
+  for (const char* option : {"--dry-run", ""}) {
+    EXPECT(says(here.attempt("topic delete dlq.jobs unreadable {}", option), 1,
+                {R"(share group "workers")", "link eu"}));
+    EXPECT(says(here.attempt("topic delete eu.bids.unparsable {}", option), 1, {"link eu"}));
+    here.tool("topic delete us.bids.unparsable {}", option);
+  }
   here.tool("config unset --group workers errors.deadletterqueue.topic.name");
   here.tool("link delete eu");
   here.tool("topic delete dlq.jobs unreadable");
@@ -86,6 +94,24 @@ void recreated_topic_continues_its_leader_epochs(Site& site) {
   EXPECT(epoch_of("calm", 0) == 0);
   site.produce("orders", Range{0, 10});
   site.expect_records("orders", Range{0, 10});
+  site.tool("group seek billing --topics orders --to-offset 1");
+  const auto commit = [&](int epoch) {
+    wire::OffsetCommitRequest request;
+    request.group_id = "billing";
+    request.topics.emplace_back().name = "orders";
+    auto& one = request.topics.back().partitions.emplace_back();
+    one.committed_offset = 7;
+    one.committed_leader_epoch = epoch;
+    const int coordinator = site.json("group describe billing").at(0).at("coordinator");
+    client::Cluster client = site.cluster.connect(30 * kSecond);
+    return client.ask<wire::OffsetCommitResponse>(coordinator, request, 8)
+        .value()
+        ->topics.at(0)
+        .partitions.at(0)
+        .error_code;
+  };
+  EXPECT(commit(last) == ErrorCode::kUnknownTopicOrPartition && site.committed("billing", "orders") == 1);
+  EXPECT(commit(last + 1) == ErrorCode::kNone);
 }
 
 const Subject kSubject("protection",

@@ -128,11 +128,11 @@ export const tests = {
     await becomes(() => cluster.values("clicks"), ["e", "f", "g"]);
   },
 
-  async "warns of a target topic that does not exist"({ cluster, open }) {
+  async "refuses a misspelled target topic"({ cluster, open }) {
     const page = await open(cluster.url("dead-letters/dead.letters"));
     await press(page, `Send back: ${QUOTED}`);
     await field(dialog(page), "Target topic").fill("odrers");
-    await preview(page, "Send 3 records to odrers.");
-    assert.match((await warnings(page)).join("|"), /^[^|]*odrers[^|]*$/);
+    await press(dialog(page), "Preview");
+    await shows(dialog(page), "The dry run failed", "did you mean orders?");
   },
 };

@@ -7,13 +7,14 @@ import { becomes } from "../harness/wait.mjs";
 export const setUp = async (stage) => ({ cluster: await startCluster(stage) });
 
 /** Sends DeleteTopics v1, because the command refuses this while a transaction is open. */
-async function deleteTransactionLog({ port }) {
+async function deleteTransactionLog(cluster) {
   const name = "__transaction_state";
+  await cluster.tool("topic", "alter-config", name, "--set", "tributary.protected=false");
   const int32 = (value) => value.toString(16).padStart(8, "0");
   const header = `00140001${int32(1)}0000`;
   const topics = `${int32(1)}${int32(name.length).slice(4)}${Buffer.from(name).toString("hex")}`;
   const request = header + topics + int32(30_000);
-  const socket = connect(port, "127.0.0.1");
+  const socket = connect(cluster.port, "127.0.0.1");
   socket.write(int32(request.length / 2) + request, "hex");
   await once(socket, "data");
   socket.destroy();
