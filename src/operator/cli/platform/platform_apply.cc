@@ -89,8 +89,9 @@ Status platform_apply(Session& session, const PlatformApplyOptions& options) {
     clusters.push_back(
         {&cluster, logins[clusters.size()], expected_of(description, cluster, options.secrets)});
   TRIBUTARY_TRY(apply_to_all(session.options, clusters, true));
+  const Status applied = options.dry_run ? Status{} : apply_to_all(session.options, clusters, false);
   if (!session.out.json()) print_platform_differences(session.out, clusters);
-  if (!options.dry_run) TRIBUTARY_TRY(apply_to_all(session.options, clusters, false));
+  TRIBUTARY_TRY(applied);
   Table table({"CLUSTER", "RESULT"});
   Json json = Json::array();
   for (const AppliedCluster& cluster : clusters) {

@@ -43,7 +43,9 @@ void compare_copies(const ClusterState& source, ClusterState& target) {
   const auto described =
       std::ranges::find(target.comparison.links, source.described->name, &link::LinkDefinition::name);
   if (described == target.comparison.links.end() || !source.comparison.mirrors) return;
-  const LinkStatus& link = *std::ranges::find(target.links, described->name, &LinkStatus::name);
+  const auto found = std::ranges::find(target.links, described->name, &LinkStatus::name);
+  if (found == target.links.end()) return;
+  const LinkStatus& link = *found;
   if (link.state != "running" && link.state != "degraded") return;
   const auto end_of = [](const ClusterState& state) {
     return LinkEnd{*state.described, state.health->metadata, *state.comparison.mirrors};
@@ -69,7 +71,15 @@ void add_comparison(Session& session, const platform::Description& description, 
           {Deviation::Weight::kRemark, "link", link.name, "", link.state, "",
            fmt::format("add it to the platform file, or run 'tributary link delete {}'", link.name)});
   }
-  for (const Deviation& deviation : deviations) {
+  // Everything is copied without a link that only waits for a failback.
+  const auto only_waits = [&](const std::string& link) {
+    return !state.described->copies_from.contains(link);
+  };
+  std::erase_if(state.links,
+                [&](const LinkStatus& link) { return link.state == "missing" && only_waits(link.name); });
+  for (Deviation& deviation : deviations) {
+    if (deviation.type == "link" && deviation.actual.empty() && only_waits(deviation.name))
+      deviation.weight = std::min(deviation.weight, Deviation::Weight::kDiffers);
     if (deviation.weight == Deviation::Weight::kFault) state.faults.push_back(deviation.text());
   }
 }
