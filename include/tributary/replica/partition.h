@@ -222,6 +222,12 @@ class Partition {
   bool is_copy = false;      // and that it began as a mirror or a restore, even if clients may write by now
   bool is_blocked = false;   // and that nobody may write, because another cluster takes or has taken over
   Offset refilled_end = -1;  // and that a consumer up to this offset must wait until a failback has ended
+  // A failback empties a compacted log, and copies it again in new epochs. For consumers, the epochs up to
+  // `epoch` still reach to `end_offset`, because the records below it are the same.
+  storage::EpochEndOffset recopied{kNoLeaderEpoch, -1};
+  bool is_recopied(LeaderEpoch epoch) const {
+    return epoch != kNoLeaderEpoch && epoch <= recopied.epoch && log_->config().compact_policy;
+  }
 
  private:
   struct Waiting {

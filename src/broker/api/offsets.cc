@@ -352,7 +352,11 @@ void answer_epochs(RequestPtr request, const wire::OffsetForLeaderEpochRequest& 
         answer.error_code =
             may_answer ? partition.check_epoch(asked.current_leader_epoch) : ErrorCode::kNotLeaderOrFollower;
         if (answer.error_code != ErrorCode::kNone) return done();
-        answer_epoch_end(here, partition, LeaderEpoch{asked.leader_epoch}, answer, done);
+        if (from_follower || !partition.is_recopied(LeaderEpoch{asked.leader_epoch}))
+          return answer_epoch_end(here, partition, LeaderEpoch{asked.leader_epoch}, answer, done);
+        answer.leader_epoch = asked.leader_epoch;
+        answer.end_offset = partition.recopied.end_offset;
+        done();
       },
       [&](const auto& topic, const auto&) {
         return access.authorize_either(AclOperation::kClusterAction, AclOperation::kDescribe,

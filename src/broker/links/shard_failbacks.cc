@@ -34,12 +34,17 @@ std::optional<WriteBlock> ShardLinks::block_of(const std::string& topic) const {
 void ShardLinks::note_failback(replica::Partition& partition) const {
   const auto& [topic, index] = partition.name();
   partition.is_blocked = block_of(topic).has_value();
-  const link::MirrorTopic* mirror = partition.is_mirror ? mirror_of(topic) : nullptr;
+  const link::MirrorTopic* mirror = mirror_of(topic);
   const link::Cut* cut = mirror != nullptr ? failbacks_->cut_of(topic, partition.topic_id()) : nullptr;
   const link::Tail* tail = cut != nullptr ? cut->tail_of(index) : nullptr;
-  partition.refilled_end = tail == nullptr                                       ? -1
-                           : mirror->state == link::MirrorTopicState::kReturning ? tail->end
-                                                                                 : tail->common;
+  partition.refilled_end = -1;
+  partition.recopied = {kNoLeaderEpoch, -1};
+  if (tail == nullptr) return;
+  if (partition.is_mirror)
+    partition.refilled_end = mirror->state == link::MirrorTopicState::kReturning ? tail->end : tail->common;
+  // A failover may have ended the copy early.
+  const Offset copied = link::has_left_its_source(mirror->state) ? common_end(*mirror, index) : tail->common;
+  if (tail->is_cut()) partition.recopied = {LeaderEpoch{tail->epoch}, std::min(tail->common, copied)};
 }
 
 bool ShardLinks::has_unsaved_records(const replica::Partition& partition, Offset common) const {

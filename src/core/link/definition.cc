@@ -376,6 +376,7 @@ void add_failback_flow(LinkDefinition& link) {
   FlowDefinition& flow = link.flows.emplace_back();
   flow.name = kFailbackFlow;
   flow.topics = link.failback;
+  flow.lost = Lost::kGap;  // what has expired or was trimmed during the failover must not stop the way back
 }
 
 void add_schemas_flow(LinkDefinition& link) {

@@ -50,12 +50,15 @@ void Planner::note_trims(const PlannedTopic& planned, const MirrorTopic& record,
   }
   const FlowDefinition& flow = link_.flows[planned.flow];
   for (size_t i = 0; i < record.ends.size() && !flow.archive && flow.lost == Lost::kStop; ++i) {
-    if (trims.trimmed[i] > record.ends[i])
+    const Offset start =
+        std::max(trims.trimmed[i], record.shifts_of(static_cast<int32_t>(i)).behind((*there.starts)[i]));
+    if (start > record.ends[i])
       trims.obstacle = fmt::format(
-          "the source has trimmed offsets {} to {} of partition {}, which this cluster never had; select {} "
-          "in a flow "
-          "with archive: true to read them from its archive, or with lost: gap to continue without them",
-          record.ends[i], trims.trimmed[i] - 1, i, planned.topic);
+          "the source has {} offsets {} to {} of partition {}, which this cluster never had; select {} "
+          "in a flow of link {} with archive: true to read them from its archive, or with lost: gap to "
+          "continue without them",
+          trims.trimmed[i] == start ? "trimmed" : "deleted", record.ends[i], start - 1, i, planned.topic,
+          link_.name);
   }
   for (std::vector<Offset>* offsets : {&trims.trimmed, &trims.lacking})
     while (!offsets->empty() && offsets->back() <= 0) offsets->pop_back();

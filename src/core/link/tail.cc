@@ -49,7 +49,9 @@ void TailSurvey::take(const wire::BatchView& batch) {
 
 // The records of a transaction that is still open count as committed.
 void TailSurvey::take_from_tail(const wire::BatchView& batch) {
-  const int64_t records = batch.is_control() ? 0 : batch.record_count();
+  // A trim can end inside a batch.
+  const int64_t records =
+      batch.is_control() ? 0 : std::min<int64_t>(batch.record_count(), batch.next_offset() - range_->from);
   tail_.records += records;
   tail_.committed += records;
   if (!batch.is_transactional()) return;

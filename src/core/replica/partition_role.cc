@@ -86,18 +86,23 @@ Partition::FetchVerdict Partition::check_fetch(const FetchQuestion& question) {
   if (const auto error = check_epoch(question.current_leader_epoch); error != ErrorCode::kNone)
     return {error, {}};
   if (!isr_ && (question.only_leader || !follower_)) return {ErrorCode::kNotLeaderOrFollower, {}};
+  const bool is_consumer = question.follower == kNoNode;
+  if (is_consumer && is_mirror && log_->config().compact_policy && high_watermark_ < recopied.end_offset &&
+      question.offset >= high_watermark_)
+    return {ErrorCode::kNotLeaderOrFollower, {}};
   if (question.last_fetched_epoch >= 0) {
-    const auto end = log_->end_offset_for_epoch(LeaderEpoch{question.last_fetched_epoch});
+    const LeaderEpoch epoch{question.last_fetched_epoch};
+    const auto end = is_consumer && is_recopied(epoch) ? storage::EpochEndOffset{epoch, recopied.end_offset}
+                                                       : log_->end_offset_for_epoch(epoch);
     if (end.end_offset < 0) return {ErrorCode::kOffsetOutOfRange, {}};
     // A diverging follower may be ahead of this log. The answer tells it where to truncate.
     const bool diverged = raw(end.epoch) < question.last_fetched_epoch || end.end_offset < question.offset;
     if (diverged && question.offset >= log_->start_offset()) return {ErrorCode::kNone, end};
   }
-  const bool may_be_stored =
-      question.follower == kNoNode && (log_->config().remote_storage || question.whole_archive);
+  const bool may_be_stored = is_consumer && (log_->config().remote_storage || question.whole_archive);
   if ((question.offset < log_->start_offset() && !may_be_stored) || question.offset > log_->end_offset())
     return {ErrorCode::kOffsetOutOfRange, {}};
-  if (question.follower == kNoNode || question.again) return {};
+  if (is_consumer || question.again) return {};
   const ErrorCode known = on_follower_fetch({question.follower, question.follower_epoch, question.offset,
                                              question.follower_log_start, 0, question.follower_lacks_space});
   // A follower that names the current epoch will soon be known here as a replica, so it may try again.

@@ -84,6 +84,14 @@ Result<LinkStatus> find_link_with_trims(Session& session, const std::string& nam
   }
 }
 
+// After a failback in its source, a link needs a few seconds to notice the new mirrors.
+Result<LinkStatus> find_link_with_mirrors(Session& session, const std::string& name) {
+  for (const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(8);;) {
+    TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, name));
+    if (std::ranges::any_of(link.returns, &LinkReturn::is_mirrored) || !Cluster::pause(end)) return link;
+  }
+}
+
 Status check_brokers(const LinkStatus& link) {
   if (link.no_failbacks == "") return {};
   return fail(Errc::kUnsupported,
@@ -234,15 +242,15 @@ Result<std::optional<LinkChanges>> link_hand_over(Session& session, const LinkFa
     return fail(Errc::kInvalidArgument,
                 "a hand-over waits for open transactions and loses nothing, so it takes neither --force nor "
                 "--lossless");
-  TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+  TRIBUTARY_ASSIGN(const LinkStatus link, options.topics.empty()
+                                              ? find_link_with_mirrors(session, options.name)
+                                              : find_link(session, options.name));
   std::vector<std::string> topics = options.topics;
   for (const LinkReturn& offer : link.returns)
     if (options.topics.empty() && offer.is_mirrored) topics.push_back(offer.topic);
   if (topics.empty())
-    return fail(Errc::kNotFound,
-                fmt::format("the source of link {} mirrors no topic of this cluster{}. After a failback "
-                            "there, the link needs a few seconds to notice it",
-                            link.name, doubt_about(link)));
+    return fail(Errc::kNotFound, fmt::format("the source of link {} mirrors no topic of this cluster{}",
+                                             link.name, doubt_about(link)));
   LinkChanges changes;
   for (const std::string& topic : topics) {
     const auto offer = std::ranges::find(link.returns, topic, &LinkReturn::topic);

@@ -4,6 +4,7 @@
 
 #include "common/wording.h"
 #include "topics/declared_facts.h"
+#include "tributary/base/time_text.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/wait_notes.h"
 
@@ -166,6 +167,20 @@ std::string refusal_of(const Roles& giver, const std::string& topic) {
   return order != nullptr && !order->refusal.empty() ? order->refusal : "its hand-over was cancelled";
 }
 
+// A mirror that has failed never catches up by itself.
+Status check_mirror(const Side& receiver, const std::string& name, const std::string& topic) {
+  std::optional<Error> unreached;
+  const auto link = find_link(receiver.session, name, &unreached);
+  if (!link) return {};
+  for (const LinkPartition& one : link->partitions) {
+    if (one.state == "failed" && one.topic == topic)
+      return fail(Errc::kDenied, fmt::format("{}-{} cannot catch up in {}: {}. Repair link {} there, and run "
+                                             "this command again to see which topics have moved",
+                                             one.topic, one.partition, receiver.name, one.reason, name));
+  }
+  return {};
+}
+
 // Waits until the topics are writable in the receiver. In a hand-over, they must also be mirrors in the
 // giver.
 Status await_move(const Side* giver, const Side& receiver, const std::string& link, Report& report,
@@ -189,6 +204,8 @@ Status await_move(const Side* giver, const Side& receiver, const std::string& li
     if (std::chrono::steady_clock::now() > unrefused + kTimeToAppear)
       return fail(Errc::kDenied, fmt::format("{} stays in {}: {}", open->from, giver->name, refusal));
     if (!notes.is_due()) continue;
+    if (giver != nullptr && !here->is_writable(open->to))
+      TRIBUTARY_TRY(check_mirror(receiver, link, open->to));
     const link::FailbackOrder* order = giver != nullptr ? there->failbacks->order_of(open->from) : nullptr;
     const bool giver_acts =
         giver != nullptr &&
@@ -213,8 +230,8 @@ void note_aggregated_topics(const RegionMove& move) {
   if (patterns.empty()) return;
   move.central.session.report.warn_last(fmt::format(
       "the aggregation of {} has no failover: send these producers to another region. The remaining records "
-      "are "
-      "aggregated when {} returns, and hourly files wait until then or until 'tributary link waive {}'",
+      "are aggregated when {} returns, or when you replay what its failback has saved. Hourly files wait "
+      "until then or until 'tributary link waive {}'",
       in_words(patterns), move.region.name, move.region.name));
 }
 
@@ -311,8 +328,9 @@ Status add_side_topics(const Side& side, std::string MovedTopic::* name, Report&
       continue;
     int64_t records = 0;
     for (const link::Tail& tail : cut->tails) records += tail.saved_records();
-    report.warn_last(fmt::format("{} that only {} had in {}: saved there in {}", number_of(records, "record"),
-                                 side.name, topic.*name, cut->saved_topic));
+    report.warn_last(fmt::format("{} that only {} had in {}: saved there in {} at {}",
+                                 number_of(records, "record"), side.name, topic.*name, cut->saved_topic,
+                                 to_rfc3339(cut->time_ms)));
     if (!topic.saved_topic.empty()) continue;
     topic.saved_topic = cut->saved_topic;
     topic.saved_cluster = side.name;
@@ -324,18 +342,28 @@ Status add_side_topics(const Side& side, std::string MovedTopic::* name, Report&
 // A link never mirrors a topic again whose promoted copy was deleted, unless somebody says so.
 Status mirror_deleted_copies_again(const RegionMove& move, const Roles& central) {
   TRIBUTARY_ASSIGN(const Metadata copies, read_checked_topics(move.central));
+  TRIBUTARY_ASSIGN(const Roles region, read_roles(move.region));
   std::vector<ConfigChange> records, marks;
+  std::vector<MovedTopic> read_only;  // a hand-over has made them mirrors of the deleted topics
   central.mirrors->for_each([&](const std::string& name, const link::MirrorTopic& record) {
     if (record.link != move.region.name || record.state != State::kPromoted || copies.find(name) != nullptr ||
         original_of(record, move).empty())
       return;
     records.push_back({ConfigOperation::kDelete, mirror_key(name), {}});
     marks.push_back({ConfigOperation::kDelete, link::failback_key(record.topic), {}});
+    if (region.is_mirror(record.topic)) read_only.push_back({name, record.topic, ""});
     move.central.session.report.warn_last(
         fmt::format("{} was deleted in {}, so {} {} with the records that {} has", name, move.central.name,
                     record.topic, move.dry_run ? "would continue" : "continues", move.region.name));
   });
   if (records.empty()) return {};
+  if (!read_only.empty() && !move.dry_run) {
+    const Names names = names_of(read_only, &MovedTopic::to, [](const MovedTopic&) { return true; });
+    TRIBUTARY_TRY(link_failover(move.region.session, {.name = move.central.name, .topics = names}));
+    if (has_failed(move)) return {};
+    TRIBUTARY_TRY(
+        await_move(nullptr, move.region, move.central.name, move.central.session.report, read_only));
+  }
   TRIBUTARY_TRY(change_records(move.region.session, move.central.name, marks, move.dry_run));
   TRIBUTARY_TRY(change_records(move.central.session, move.region.name, records, move.dry_run));
   return {};
@@ -379,8 +407,10 @@ Result<std::vector<MovedTopic>> hand_over(const Direction& way, Moves moves) {
   TRIBUTARY_TRY(submit(way, giver, receiver, moves));
   if (!move.dry_run && !has_failed(move))
     TRIBUTARY_TRY(await_move(&way.giver, way.receiver, way.giver.name, report, moves.topics));
-  TRIBUTARY_TRY(add_side_topics(way.receiver, &MovedTopic::to, report, moves.topics));
-  TRIBUTARY_TRY(add_side_topics(way.giver, &MovedTopic::from, report, moves.topics));
+  if (!move.dry_run) {
+    TRIBUTARY_TRY(add_side_topics(way.receiver, &MovedTopic::to, report, moves.topics));
+    TRIBUTARY_TRY(add_side_topics(way.giver, &MovedTopic::from, report, moves.topics));
+  }
   for (const auto& [topic, why] : moves.left_out) report.failure(topic + " has not moved", why);
   return std::move(moves.topics);
 }

@@ -309,6 +309,77 @@ void unfinished_hand_over_stops_the_opposite_command(Site& site) {
   EXPECT(says(platform.run("failback", "eu"), 0) && platform.at("eu").read("orders").size() == 2);
 }
 
+// The region has one more record in `topic` than the centre, which has taken over.
+void diverge(Site& site, const Platform& platform, const char* topic) {
+  site.kill(Platform::nodes("central"));
+  platform.at("eu").produce_with_keys(topic, {"only-in-eu"});
+  site.kill(Platform::nodes("eu"));
+  site.start(Platform::nodes("central"));
+  EVENTUALLY(platform.run("failover", "eu"));
+  site.start(Platform::nodes("eu"));
+  site.wait_until_ready(Platform::nodes("eu"));
+}
+
+void compacted_topic_is_aggregated_once(Site& site) {
+  Platform platform(site);
+  platform.cluster("eu")["topics"]["users"] = {{"partitions", 1},
+                                               {"config", {{"cleanup.policy", "compact"}}}};
+  platform.link()["flows"][1]["topics"] = Words{"orders", "users"};
+  platform.link()["flows"].push_back(
+      {{"name", "all"}, {"topics", "users"}, {"mode", "gather"}, {"into", "all-users"}});
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  for (const char* value : {"a", "b", "c"}) eu.produce_with_keys("users", {value});
+  for (const char* copy : {"eu.users", "all-users"}) centre.expect_records(copy, {"a", "b", "c"});
+  diverge(site, platform, "users");
+  centre.produce_with_keys("eu.users", {"d"});
+  EXPECT(says(platform.run("failback", "eu"), 0, {"users.saved-1"}));
+  EVENTUALLY(centre.read("all-users").back() == "d");
+  Words all = centre.read("all-users");
+  std::erase(all, "only-in-eu");  // the flow may have read it before the failback
+  EXPECT(all == Words({"a", "b", "c", "d"}));
+}
+
+void expired_records_do_not_stop_the_way_back(Site& site) {
+  site.settings["log.retention.check.interval.ms"] = "1000";
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.produce("orders", Range{0, 2});
+  centre.expect_records("eu.orders", Range{0, 2});
+  diverge(site, platform, "orders");
+  centre.produce("eu.orders", Range{10, 20});
+  centre.tool("topic alter-config eu.orders --set retention.ms=1");
+  EVENTUALLY(centre.partition("eu.orders").start == 12);
+  centre.tool("topic alter-config eu.orders --set retention.ms=1d");
+  centre.produce("eu.orders", {"20"});
+  EXPECT(says(platform.run("failback", "eu"), 0, {"orders.saved-1"}));
+  eu.produce("orders", {"21"});
+  centre.expect_records("eu.orders", Range{20, 22});
+  EXPECT(eu.read("orders.saved-1") == Words{"only-in-eu"});
+  EXPECT(says(platform.run("status", "--wait 1m"), 0));
+}
+
+void copy_is_protected_and_may_be_deleted_after_a_hand_over(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1]["topics"] = Words{"orders", "ledger.*"};
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.tool("topic create ledger -p 1 -c tributary.protected=true");
+  eu.produce("ledger", Range{0, 2});
+  EVENTUALLY(centre.attempt("topic describe eu.ledger"));
+  centre.expect_records("eu.ledger", Range{0, 2});
+  EVENTUALLY(platform.run("failover", "eu --handover"));
+  EXPECT(says(centre.attempt("topic delete eu.ledger"), 1, {"protected"}));
+  centre.tool("topic alter-config eu.ledger --set tributary.protected=false");
+  centre.tool("topic delete eu.ledger");
+  EXPECT(says(platform.run("failback", "eu"), 0, {"ledger continues with the records that eu has"}));
+  EXPECT(write(site, eu, 2, "ledger") == ErrorCode::kNone);
+  EVENTUALLY(centre.attempt("topic describe eu.ledger"));
+  EVENTUALLY(centre.read("eu.ledger").size() == 3);
+  EXPECT(says(eu.attempt("topic delete ledger"), 1, {"protected"}));
+}
+
 void changed_topics_do_not_hold_up_the_others(Site& site) {
   Platform platform(site);
   platform.link()["flows"][1]["topics"] = Words{"orders", "app-.*"};
@@ -429,6 +500,9 @@ const Subject kSubject("failbacks", {SCENARIO(saves_the_tail_with_its_origin),
                                      SCENARIO(replaced_region_can_take_over_again),
                                      SCENARIO(hand_over_settles_two_writable_topics),
                                      SCENARIO(unfinished_hand_over_stops_the_opposite_command),
+                                     SCENARIO(compacted_topic_is_aggregated_once),
+                                     SCENARIO(expired_records_do_not_stop_the_way_back),
+                                     SCENARIO(copy_is_protected_and_may_be_deleted_after_a_hand_over),
                                      SCENARIO(changed_topics_do_not_hold_up_the_others),
                                      SCENARIO(hand_over_saves_and_loses_nothing),
                                      SCENARIO(cancelled_hand_over_opens_the_giver),

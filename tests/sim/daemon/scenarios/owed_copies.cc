@@ -518,7 +518,8 @@ void failback_of_a_copy_that_was_trimmed_after_the_common_end(Site& site) {
   EVENTUALLY(has(centre.tool("link describe eu"), "promoted"));
   centre.produce("eu.orders", Range{0, 10});
   centre.tool("topic trim-prefix eu.orders -o 7 --no-confirm");
-  EVENTUALLY(says(eu.attempt("link failback central"), 1, {"offsets 0 to 6", "lost: gap"}));
+  EVENTUALLY(eu.attempt("link failback central"));
+  eu.expect_records("orders", Range{7, 10});
 }
 
 void failback_cannot_read_the_trims(Site& site) {
