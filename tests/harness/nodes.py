@@ -147,12 +147,12 @@ class Cluster:
 
     # ---- processes and disks
 
-    def form(self, *numbers: int) -> None:
+    def form(self, *numbers: int, brokers_only: bool = False) -> None:
         """Starts these nodes, by default 1 to 3, and waits until the cluster is healthy with them."""
         numbers = numbers or (1, 2, 3)
         self.start(*numbers)
         self.wait_for_brokers(sum("broker" in node.roles for node in self.nodes.values() if node.runs()))
-        self.wait_until_healthy()
+        self.wait_until_healthy(brokers_only=brokers_only)
 
     def start(self, *numbers: int) -> None:
         """Waits for nothing."""
@@ -230,8 +230,9 @@ class Cluster:
     def healthy(self, via: int | None = None) -> bool:
         return self.attempt("cluster", "health", "--timeout", "5s", via=via).returncode == 0
 
-    def wait_until_healthy(self, patience: float = PATIENCE) -> None:
-        eventually("the cluster is healthy", lambda: self.tool("cluster", "health", "--timeout", "5s"), patience)
+    def wait_until_healthy(self, patience: float = PATIENCE, brokers_only: bool = False) -> None:
+        options = ["--brokers-only"] if brokers_only else []
+        eventually("the cluster is healthy", lambda: self.tool("cluster", "health", "--timeout", "5s", *options), patience)
 
     def wait_for_brokers(self, count: int) -> None:
         eventually(f"{count} brokers run",
