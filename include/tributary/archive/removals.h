@@ -12,16 +12,8 @@
 
 namespace tributary::archive {
 
+using storage::RaisedRetention;
 using storage::Retention;
-
-// A tiered partition at the moment when its retention was raised.
-struct RaisedRetention {
-  TimestampMs time = 0;
-  Offset log_start = 0;
-  uint64_t log_bytes = 0;
-  Retention before;
-  std::optional<Retention> before_lowering = {};  // null: it had not been lowered shortly before
-};
 
 // What the store has not been told yet.
 struct Removals {
@@ -48,13 +40,7 @@ class RemovalWatch {
   Removals pending() const { return {trimmed_ > marked_ ? trimmed_ : 0, marked_, raises_}; }
 
  private:
-  struct Lowering {
-    TimestampMs time = 0;
-    Retention before;
-  };
-
-  std::optional<Retention> retention_;
-  std::optional<Lowering> lowering_;
+  TimestampMs last_raise_ = 0;  // that this term has taken from the log
   Offset trimmed_ = 0, marked_ = 0;
   std::vector<RaisedRetention> raises_;
 };

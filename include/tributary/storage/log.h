@@ -284,7 +284,7 @@ class Log {
   const std::string& directory() const;
   std::optional<Uuid> topic_id() const;
   const LogConfig& config() const;
-  void set_config(const LogConfig& config);
+  void set_config(const LogConfig& config, TimestampMs now = 0);  // 0: the latest time that it has been told
 
   Offset start_offset() const;
   Offset end_offset() const;   // after the last written batch
@@ -395,6 +395,8 @@ class Log {
   // A retention that was lowered and soon raised again has deleted the records below this offset. It survives
   // a restart, and is never above the log start.
   Offset purged_until() const;
+  // The same for a tiered log, where only the archive can tell the offsets. These are the last few.
+  const std::vector<RaisedRetention>& raised_retentions() const;
 
   // The log has no positions of links (link/position.h) from this offset on.
   Offset positions_end() const;

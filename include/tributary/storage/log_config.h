@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "tributary/base/ids.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::storage {
@@ -62,7 +63,13 @@ struct Retention {
   bool keeps_more_than(const Retention& other) const;  // by one of the limits
 };
 
-// To lower the retention, and to raise it again within this time, purges a topic.
-inline constexpr int64_t kLongestPurgeMs = 24 * 3600 * 1000;
+// A tiered partition at the moment when its retention was raised.
+struct RaisedRetention {
+  TimestampMs time = 0;
+  Offset log_start = 0;
+  uint64_t log_bytes = 0;
+  Retention before;
+  std::optional<Retention> before_lowering = {};  // null: it had not been lowered shortly before
+};
 
 }  // namespace tributary::storage

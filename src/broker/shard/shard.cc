@@ -223,7 +223,7 @@ void Shard::set_config(const Uuid& topic, const storage::LogConfig& config) {
   if (found == topics_.end()) return;
   for (auto& partition : found->second->partitions) {
     if (!partition) continue;
-    partition->log().set_config(config);
+    partition->log().set_config(config, node_.clock.wall_ms());
     for_each_part([&](ShardPart& part) { part.on_config(*partition); });
     watch_sync(*partition);
   }

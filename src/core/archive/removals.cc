@@ -35,18 +35,15 @@ Status store_removals(ObjectStore& store, const PartitionAddress& address, Leade
 }
 
 void RemovalWatch::on_config(const storage::Log& log, TimestampMs now) {
-  constexpr size_t kMostRaises = 64;  // while the store fails
-  const Retention retention = Retention::of(log.config());
-  const Retention before = std::exchange(retention_, retention).value_or(retention);
-  if (lowering_ && now - lowering_->time > storage::kLongestPurgeMs) lowering_.reset();
-  if (retention.keeps_more_than(before)) {
-    const std::optional<Lowering> lowering = std::exchange(lowering_, std::nullopt);
-    if (log.config().remote_storage && log.start_offset() > 0 && raises_.size() < kMostRaises) {
-      raises_.push_back({now, log.start_offset(), log.size_bytes(), before});
-      if (lowering) raises_.back().before_lowering = lowering->before;
-    }
+  // A log does not know what an earlier leader has stored. To repeat that costs a listing, so it ends after a
+  // while.
+  constexpr int64_t kRepeatedForMs = 7 * 24 * 3'600'000LL;
+  const TimestampMs after = std::max(last_raise_, now - kRepeatedForMs);
+  for (const RaisedRetention& raise : log.raised_retentions()) {
+    if (raise.time <= after) continue;
+    raises_.push_back(raise);
+    last_raise_ = raise.time;
   }
-  if (!lowering_ && before.keeps_more_than(retention)) lowering_ = {now, before};
   trim(log.purged_until());
 }
 

@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <functional>
+
 #include "image/config_view.h"
 #include "tributary/base/json.h"
+#include "tributary/config/setting.h"
 #include "tributary/control/share_settings.h"
 #include "tributary/control/topic_names.h"
 #include "tributary/wire/schema_topics.h"
@@ -39,21 +42,33 @@ bool has_dead_letter_topic(const nlohmann::json& flow, std::string_view link, st
          topic.ends_with(into.substr(into.rfind(kAnyTopic) + kAnyTopic.size()));
 }
 
+// By name. The cluster's settings take precedence over this node's files.
+std::map<std::string_view, std::string_view> definitions_of_links(const config::Values& values,
+                                                                  const ConfigMap* defaults) {
+  std::map<std::string_view, std::string_view> links;
+  const auto add = [&](const auto& settings, auto text_of) {
+    for (auto at = settings.lower_bound(config::kLinkPrefix);
+         at != settings.end() && at->first.starts_with(config::kLinkPrefix); ++at)
+      links[std::string_view(at->first).substr(config::kLinkPrefix.size())] =
+          std::invoke(text_of, at->second);
+  };
+  add(values.explicit_values(), &config::Values::Entry::value);
+  if (defaults != nullptr) add(*defaults, std::identity());
+  return links;
+}
+
 // Returns who writes dead letters to the topic, or an empty text.
-std::string writer_of_dead_letters(const Image& image, const ConfigMap* defaults, const std::string& topic) {
-  constexpr std::string_view kLinkPrefix = "tributary.link.";
+std::string writer_of_dead_letters(const Image& image, const config::Values& values,
+                                   const ConfigMap* defaults, const std::string& topic) {
   for (auto at = image.configs().lower_bound(ConfigResource{ResourceType::kGroup, ""});
        at != image.configs().end() && at->first.type == ResourceType::kGroup; ++at) {
     const std::string* name = find_value(at->second.get(), kDeadLetterTopicSetting);
     if (name != nullptr && *name == topic)
       return fmt::format("share group {:?}. Change its {} first", at->first.name, kDeadLetterTopicSetting);
   }
-  if (defaults == nullptr) return {};
-  for (auto at = defaults->lower_bound(kLinkPrefix);
-       at != defaults->end() && at->first.starts_with(kLinkPrefix); ++at) {
-    if (!topic.ends_with(kDefaultSuffix) && at->second.find(topic) == std::string::npos) continue;
-    const std::string link = at->first.substr(kLinkPrefix.size());
-    for (const nlohmann::json& flow : member_of(read_json(at->second), "flows")) {
+  for (const auto& [link, definition] : definitions_of_links(values, defaults)) {
+    if (!topic.ends_with(kDefaultSuffix) && definition.find(topic) == std::string::npos) continue;
+    for (const nlohmann::json& flow : member_of(read_json(definition), "flows")) {
       if (flow.is_object() && has_dead_letter_topic(flow, link, topic))
         return fmt::format("link {}. Change or delete the link first", link);
     }
@@ -80,7 +95,7 @@ std::string why_undeletable(const Image& image, const config::Values& values, co
                            ? "The brokers keep the state of all groups or transactions in this topic."
                            : "This topic is protected.",
                        kProtectedSetting);
-  const std::string writer = writer_of_dead_letters(image, defaults, topic);
+  const std::string writer = writer_of_dead_letters(image, values, defaults, topic);
   return writer.empty() ? "" : fmt::format("This is the dead-letter topic of {}.", writer);
 }
 

@@ -69,8 +69,9 @@ const TopicPartition& Log::name() const { return impl_->name; }
 const std::string& Log::directory() const { return *impl_->directory; }
 std::optional<Uuid> Log::topic_id() const { return impl_->topic_id; }
 const LogConfig& Log::config() const { return impl_->config; }
-void Log::set_config(const LogConfig& config) {
-  if (!config.remote_storage && !impl_->config.remote_storage) impl_->watch_for_purge(Retention::of(config));
+void Log::set_config(const LogConfig& config, TimestampMs now) {
+  impl_->last_now = std::max(impl_->last_now, now);
+  impl_->watch_retention(config);
   impl_->config = config;
   if (!config.compact_policy) impl_->cancel_cleaning();
 }
@@ -175,6 +176,7 @@ void Log::set_copied_end(Offset offset) { impl_->copied_end = offset; }
 Offset Log::first_dirty_offset() const { return impl_->first_dirty_offset(); }
 void Log::set_first_dirty_offset(Offset offset) { impl_->first_dirty = std::min(offset, impl_->end_offset); }
 Offset Log::purged_until() const { return std::min(impl_->purge.until, impl_->start_offset); }
+const std::vector<RaisedRetention>& Log::raised_retentions() const { return impl_->purge.raises; }
 Offset Log::deleted_until() const { return impl_->deleted_until; }
 Status Log::note_deleted(Offset until) {
   TRIBUTARY_TRY(impl_->check_open());

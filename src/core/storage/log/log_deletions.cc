@@ -1,4 +1,4 @@
-// Remembers how far a client has deleted or purged the log, and how far the cleaner has removed tombstones
+// Remembers how far a client has deleted the log, and how far the cleaner has removed tombstones
 // without waiting for the archive. Each offset has a small file beside the segments.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,49 +20,10 @@ Result<Offset> read_stored_offset(FileSystem& fs, const std::string& path, Offse
   return std::max<Offset>(parse_number<Offset>(lines->front()).value_or(if_damaged), 0);
 }
 
-bool is_higher(int64_t limit, int64_t other) { return other >= 0 && (limit < 0 || limit > other); }
-
 }  // namespace
 
-Retention Retention::of(const LogConfig& config) {
-  if (config.remote_storage) return {config.total_retention_ms, config.total_retention_bytes};
-  return config.delete_policy ? Retention{config.retention_ms, config.retention_bytes} : Retention{};
-}
-
-bool Retention::keeps_more_than(const Retention& other) const {
-  return is_higher(ms, other.ms) || is_higher(bytes, other.bytes);
-}
-
-// Every replica does this, so that the leader may change in between.
-void Log::Impl::watch_for_purge(const Retention& next) {
-  const Retention before = Retention::of(config);
-  const bool was_lowered = purge.lowered_ms > 0 && last_now - purge.lowered_ms <= kLongestPurgeMs;
-  if (was_lowered && next.keeps_more_than(before)) {
-    purge = {.until = start_offset > purge.lowered_start ? start_offset : purge.until};
-    store_purge();
-  } else if (!was_lowered && before.keeps_more_than(next) && end_offset > 0) {
-    purge = {last_now, start_offset, purge.until};
-    store_purge();
-  }
-}
-
-// If the disk is full, this lasts until the process ends.
-void Log::Impl::store_purge() {
-  (void)store_numbers(kPurgeFile, {purge.lowered_ms, purge.lowered_start, purge.until});
-}
-
-// If the file is damaged, the other replicas still know.
-Status Log::Impl::read_purge() {
-  const auto text = read_file(fs, join_path(*directory, kPurgeFile));
-  if (!text) return text.error().code == Errc::kNotFound ? Status{} : tl::unexpected(text.error());
-  const auto lines = parse_checkpoint(*text);
-  const auto number = [&](size_t line) { return parse_number<int64_t>((*lines)[line]).value_or(0); };
-  if (lines && lines->size() == 3) purge = {number(0), number(1), number(2)};
-  return {};
-}
-
 // The file is synced together with the next records.
-Status Log::Impl::store_numbers(std::string_view file, std::initializer_list<int64_t> numbers) {
+Status Log::Impl::store_numbers(std::string_view file, const std::vector<int64_t>& numbers) {
   const std::string path = join_path(*directory, file);
   TRIBUTARY_TRY(
       write_whole(fs, path + ".tmp",

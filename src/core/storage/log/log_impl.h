@@ -126,14 +126,16 @@ struct Log::Impl {
   }
   Offset cleaning_bound(TimestampMs now, Offset high_watermark) const;
 
+  // log_purge.cc
+  void watch_retention(const LogConfig& next);
+  void store_purge();
+  Status read_purge();
+
   // log_deletions.cc
   Status set_deleted_until(Offset until);
   Status note_unarchived_removals(Offset below);
-  Status store_numbers(std::string_view file, std::initializer_list<int64_t> numbers);
+  Status store_numbers(std::string_view file, const std::vector<int64_t>& numbers);
   Status store_offset(std::string_view file, Offset offset) { return store_numbers(file, {offset}); }
-  void watch_for_purge(const Retention& next);
-  void store_purge();
-  Status read_purge();
   Status read_deletions(Offset cleaned_below);
   void forget_deletions_above_start();
   Status set_deleted_from(Offset offset);
@@ -181,7 +183,9 @@ struct Log::Impl {
   struct Purge {
     TimestampMs lowered_ms = 0;  // 0: the retention has not been lowered since it was last raised
     Offset lowered_start = 0;    // of the log at that time
+    Retention before_lowering;
     Offset until = 0;
+    std::vector<RaisedRetention> raises;
   } purge;
   Offset end_offset = 0;
   std::shared_ptr<const SegmentList> sealed = std::make_shared<const SegmentList>();

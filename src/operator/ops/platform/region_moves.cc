@@ -6,6 +6,7 @@
 #include "topics/declared_facts.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/link_verbs.h"
+#include "tributary/ops/topics.h"
 #include "tributary/ops/wait_notes.h"
 
 namespace tributary::ops {
@@ -251,6 +252,25 @@ Status leave_out_deleted(const Direction& way, Moves& moves) {
   return {};
 }
 
+// By the names in the receiver: how many offsets lie between the common end and the start of the giver's log.
+std::map<std::string, int64_t> count_passed_offsets(const Side& giver, const std::vector<FailbackCut>& cuts,
+                                                    const std::map<std::string_view, MovedTopic*>& by_name) {
+  std::map<std::string, int64_t> passed;
+  const auto metadata = giver.session.cluster().whole_metadata();
+  if (!metadata) return passed;
+  Metadata copies = *metadata;
+  std::set<std::string_view> names;
+  for (const auto& [name, topic] : by_name) names.insert(topic->from);
+  std::erase_if(copies.topics, [&](const TopicInfo& one) { return !names.contains(one.name); });
+  const OffsetList starts = list_offsets(giver.session.cluster(), copies, kEarliest).value_or(OffsetList());
+  for (const FailbackCut& cut : cuts) {
+    const auto start = starts.find({by_name.at(cut.topic)->from, cut.tail.partition});
+    if (start != starts.end() && start->second.offset > cut.tail.common)
+      passed[cut.topic] += start->second.offset - cut.tail.common;
+  }
+  return passed;
+}
+
 // Turns the topics of one side into mirrors. Those of the receiver wait for a hand-over then.
 Status fail_back(const Direction& way, const Side& side, Names names, Moves& moves) {
   const bool is_receiver = &side == &way.receiver;
@@ -274,6 +294,12 @@ Status fail_back(const Direction& way, const Side& side, Names names, Moves& mov
     topic.saved_topic = cut.saved_topic;
     topic.saved_cluster = side.name;
   }
+  if (!cuts || !is_receiver) return {};
+  for (const auto& [topic, offsets] : count_passed_offsets(other, *cuts, by_name))
+    way.move.central.session.report.warn_last(
+        fmt::format("{} lacks {} that had expired or were trimmed in {}. An aggregation flow that reads it "
+                    "does not get them either, and may stop until it has lost: gap",
+                    topic, number_of(offsets, "offset"), other.name));
   return {};
 }
 

@@ -98,25 +98,23 @@ void raised_retention_keeps_the_backup(Site& site) {
 
 // Hour 0 was a day ago, so a retention of 22.5 hours keeps only hour 2.
 void tiered_retention_is_raised(Site& site) {
-  use_bucket(site, "orders,clicks");
+  use_bucket(site, "orders");
   site.start_alone();
-  for (const char* topic : {"orders", "clicks"}) create_tiered(site, topic, 3);
-  site.tool("topic alter-config clicks --set retention.ms={}", 45 * 1'800'000);
+  create_tiered(site, "orders", 3);
+  site.tool("topic alter-config orders --set retention.ms={}", 45 * 1'800'000);
   site.stop({1});
   site.start_alone();
-  site.tool("topic alter-config orders --set retention.ms={}", 45 * 1'800'000);
   deny("PUT", "/0/");
-  site.tool("topic alter-config orders clicks --set retention.ms=-1");
-  for (int round = 0; round < 2; ++round) {
-    for (const char* topic : {"orders", "clicks"}) EXPECT(site.read(topic) == Words(Range{200, 300}));
-    admit_all();
+  site.tool("topic alter-config orders --set retention.ms=-1");
+  for (int round = 0; round < 3; ++round) {
+    EXPECT(site.read("orders") == Words(Range{200, 300}));
+    if (round > 0) admit_all();
     os::sleep(20 * kSecond);
     site.stop({1});
     site.start_alone();
   }
   EXPECT(restored(site, "copy") == Words(Range{200, 300}));
-  site.tool("restore clicks --into history --wait");
-  EXPECT(site.read("history") == Words(Range{0, 300}));
+  EXPECT(restored(site, "history", "--include-deleted") == Words(Range{0, 300}));
 }
 
 void send_tombstone(const Handle& producer, std::string_view key, TimestampMs time) {

@@ -353,7 +353,7 @@ void expired_records_do_not_stop_the_way_back(Site& site) {
   EVENTUALLY(centre.partition("eu.orders").start == 12);
   centre.tool("topic alter-config eu.orders --set retention.ms=1d");
   centre.produce("eu.orders", {"20"});
-  EXPECT(says(platform.run("failback", "eu"), 0, {"orders.saved-1"}));
+  EXPECT(says(platform.run("failback", "eu"), 0, {"orders.saved-1", "orders lacks 10 offsets"}));
   eu.produce("orders", {"21"});
   centre.expect_records("eu.orders", Range{20, 22});
   EXPECT(eu.read("orders.saved-1") == Words{"only-in-eu"});

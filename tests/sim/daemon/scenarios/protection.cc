@@ -41,6 +41,8 @@ void internal_topics_are_protected(Site& site) {
 }
 
 void dead_letter_topics_in_use_are_protected(Site& site) {
+  const Json in_file{{"topics", "wins"}, {"mode", "gather"}, {"into", "won"}};
+  site[1].settings["tributary.link.ap"] = Json{{"bootstrap", {site.address(2)}}, {"flows", {in_file}}}.dump();
   for (const int node : {1, 2}) site.start_alone(node);
   const Operator here = site.via(1);
   site.via(2).tool("topic create bids");
@@ -53,12 +55,13 @@ void dead_letter_topics_in_use_are_protected(Site& site) {
                   {"dead_letter", "unreadable"}};
   const Json plain{{"name", "plain"}, {"topics", "bids"}, {"mode", "gather"}, {"into", "{link}.{topic}"}};
   std::ofstream("link.json") << Json{{"bootstrap", {site.address(2)}}, {"flows", {flow, plain}}};
-  here.tool("topic create eu.bids.unparsable us.bids.unparsable");
+  here.tool("topic create eu.bids.unparsable us.bids.unparsable won.unparsable");
   here.tool("link create eu --file link.json");
   for (const char* option : {"--dry-run", ""}) {
     EXPECT(says(here.attempt("topic delete dlq.jobs unreadable {}", option), 1,
                 {R"(share group "workers")", "link eu"}));
     EXPECT(says(here.attempt("topic delete eu.bids.unparsable {}", option), 1, {"link eu"}));
+    EXPECT(says(here.attempt("topic delete won.unparsable {}", option), 1, {"link ap"}));
     here.tool("topic delete us.bids.unparsable {}", option);
   }
   here.tool("config unset --group workers errors.deadletterqueue.topic.name");
