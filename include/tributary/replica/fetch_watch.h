@@ -58,6 +58,7 @@ struct FetchedPartition : ProgressHook {
   struct Bounds {  // -1: unknown, so any value is news
     Offset high_watermark = -1;
     Offset log_start = -1;
+    Offset deleted_until = 0;  // only for copies. In a tiered topic, a trim may leave the log start as it is.
     bool operator==(const Bounds&) const = default;
   };
 
@@ -65,6 +66,7 @@ struct FetchedPartition : ProgressHook {
   Ask ask;
   Bounds seen;                     // as of the last look_at()
   Bounds told;                     // as of the last response
+  Offset deleted_until = 0;        // for `seen`
   Partition* partition = nullptr;  // while the hook is linked
   size_t number = 0;               // of partitions that the watch had when this one was added
   boost::intrusive::list_member_hook<> awake;
@@ -96,7 +98,8 @@ class FetchWatch final : public ProgressObserver {
   // has looked at the partition before.
   void look_at(FetchedPartition& one, Partition& partition, bool again,
                wire::FetchResponse::PartitionData& answer);
-  Offset end_of(const Partition& partition) const;  // the end of what the fetch may see
+  Offset end_of(const Partition& partition) const;
+  Offset deleted_until(const Partition& partition) const;  // the end of what the fetch may see
   // Call this after look_at(). Returns true if there is no news, and the partition rests from now on. A
   // partition that returned records goes to the end of awake().
   bool settle(FetchedPartition& one, const wire::FetchResponse::PartitionData& answer);

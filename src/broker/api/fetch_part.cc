@@ -168,10 +168,17 @@ void FetchPart::read_here(Shard& here) {
   finish(here);
 }
 
+// The archive still has records below the log start. A mirror would delete them if it knew the log start, so
+// it learns only how far a tiered topic was trimmed.
+Offset FetchPart::start_of_old_records(const FetchItem& item) const {
+  const bool is_trimmed = terms_.reach != replica::ArchiveReach::kWhole && item.of->deleted_until > 0;
+  return is_trimmed ? item.of->deleted_until : -1;
+}
+
 void FetchPart::remember(const FetchItem& item) {
-  members_[item.of->number] = {item.of, items_.size() - 1, item.answer.high_watermark,
-                               item.answer.last_stable_offset,
-                               item.has_old_records ? -1 : item.answer.log_start_offset};
+  members_[item.of->number] = {
+      item.of, items_.size() - 1, item.answer.high_watermark, item.answer.last_stable_offset,
+      item.has_old_records ? start_of_old_records(item) : item.answer.log_start_offset};
 }
 
 PartitionLocation FetchPart::place_of(Shard& here, const FetchItem& item) const {
@@ -515,9 +522,8 @@ void FetchPart::check_still_leads(const PartitionLocation& place, FetchItem& ite
 
 void FetchPart::finish(Shard& here) {
   answer_now_ |= bytes_left_ == 0 && bytes_read_ > 0;
-  // The archive still has records below the log start. A mirror would delete them if it knew the log start.
   for (FetchItem& item : items_) {
-    if (item.has_old_records) item.answer.log_start_offset = -1;
+    if (item.has_old_records) item.answer.log_start_offset = start_of_old_records(item);
   }
   if (buffers_) {
     here.node().network.response_memory.take_anyway(buffers_->held);

@@ -139,6 +139,7 @@ class FetchPart final : public std::enable_shared_from_this<FetchPart> {
   bool send_elsewhere(Shard& here, const replica::Partition& partition, FetchItem& item) const;
   void read_records(Shard& here, replica::Partition& partition, FetchItem& item);
   bool read_newest(Shard& here, replica::Partition& partition, FetchItem& item);
+  Offset start_of_old_records(const FetchItem& item) const;
   void remember(const FetchItem& item);
   std::optional<storage::ReadPlan> plan_read(Shard& here, const replica::Partition& partition,
                                              const storage::ReadRequest& request, FetchItem& item);

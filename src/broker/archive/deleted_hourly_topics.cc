@@ -10,6 +10,8 @@
 
 namespace tributary::broker {
 
+constexpr std::chrono::seconds kRoundAfterFault{30};  // health fails until a round succeeds
+
 DeletedHourlyTopics::Topic::Topic(ArchiveService& service, archive::HourlyTopic archived)
     : address(std::move(archived)),
       rest(service.hourly_writer->target(), address, service.node.clock.wall_ms()),
@@ -43,6 +45,7 @@ void DeletedHourlyTopics::run() {
   } else {
     search_problem_.raise("cannot look for deleted topics whose hourly files are incomplete: " +
                           searched.error().message);
+    job_.run_after(kRoundAfterFault);
   }
   for (auto at = topics_.begin(); at != topics_.end();)
     at = advance(at->second) ? topics_.erase(at) : std::next(at);
@@ -97,6 +100,7 @@ bool DeletedHourlyTopics::advance(Topic& topic) {
     topic.problem.raise(
         fmt::format("cannot complete the hourly files of the deleted topic {}, will keep retrying: {}",
                     topic.address.name, done.error().message));
+    job_.run_after(kRoundAfterFault);
   }
   return done.value_or(false);
 }

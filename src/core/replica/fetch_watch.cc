@@ -60,6 +60,12 @@ void FetchWatch::look_at(FetchedPartition& one, Partition& partition, bool again
   answer.high_watermark = partition.high_watermark();
   answer.last_stable_offset = partition.last_stable_offset();
   answer.log_start_offset = partition.log().start_offset();
+  one.deleted_until = deleted_until(partition);
+}
+
+Offset FetchWatch::deleted_until(const Partition& partition) const {
+  const bool is_copy = terms_.from_follower() || terms_.wants_archive_notes;
+  return is_copy && partition.log().config().remote_storage ? partition.deleted_until() : 0;
 }
 
 Offset FetchWatch::end_of(const Partition& partition) const {
@@ -76,8 +82,9 @@ Offset FetchWatch::end_of(const Partition& partition) const {
 bool FetchWatch::settle(FetchedPartition& one, const wire::FetchResponse::PartitionData& answer) {
   // Apache Kafka's followers ignore the high watermark and log start of a response that makes them truncate.
   const bool bounds_count = answer.error_code == ErrorCode::kNone && answer.diverging_epoch.end_offset < 0;
-  one.seen = bounds_count ? FetchedPartition::Bounds{answer.high_watermark, answer.log_start_offset}
-                          : FetchedPartition::Bounds{};
+  one.seen = bounds_count
+                 ? FetchedPartition::Bounds{answer.high_watermark, answer.log_start_offset, one.deleted_until}
+                 : FetchedPartition::Bounds{};
   if (answer.records && !answer.records->empty())
     awake_.splice(awake_.end(), awake_, awake_.iterator_to(one));
   const bool rests = bounds_count && one.seen == one.told && answer.preferred_read_replica < 0 &&
@@ -90,7 +97,8 @@ bool FetchWatch::settle(FetchedPartition& one, const wire::FetchResponse::Partit
 bool FetchWatch::has_all(const FetchedPartition& one) const {
   const Partition& partition = *one.partition;
   const bool moved =
-      one.told != FetchedPartition::Bounds{partition.high_watermark(), partition.log().start_offset()};
+      one.told != FetchedPartition::Bounds{partition.high_watermark(), partition.log().start_offset(),
+                                           deleted_until(partition)};
   if (moved || one.ask.offset != end_of(partition)) return false;
   if (!terms_.from_follower()) return true;
   const InSyncReplicas* in_sync = partition.in_sync();

@@ -1,5 +1,6 @@
-// To lower the retention, and to raise it again soon, purges a topic. Every replica notes both steps in a small
-// file, so that the archive learns of the purge although brokers restart or the leader changes in between.
+// To lower the retention, and to raise it again soon, purges a topic. Every replica notes both steps in a
+// small file, so that the archive learns of the purge although brokers restart or the leader changes in
+// between.
 #include "fs/checkpoint_text.h"
 #include "fs/segment_name.h"
 #include "log/log_impl.h"
@@ -52,10 +53,12 @@ void Log::Impl::watch_retention(const LogConfig& next) {
 
 // If the disk is full, this lasts until the process ends.
 void Log::Impl::store_purge() {
-  std::vector<int64_t> numbers{purge.lowered_ms, purge.lowered_start, purge.before_lowering.ms, purge.before_lowering.bytes, purge.until};
+  std::vector<int64_t> numbers{purge.lowered_ms, purge.lowered_start, purge.before_lowering.ms,
+                               purge.before_lowering.bytes, purge.until};
   for (const RaisedRetention& one : purge.raises) {
     const Retention earlier = one.before_lowering.value_or(Retention{kNotLowered});
-    numbers.insert(numbers.end(), {one.time, one.log_start, static_cast<int64_t>(one.log_bytes), one.before.ms, one.before.bytes, earlier.ms, earlier.bytes});
+    numbers.insert(numbers.end(), {one.time, one.log_start, static_cast<int64_t>(one.log_bytes),
+                                   one.before.ms, one.before.bytes, earlier.ms, earlier.bytes});
   }
   (void)store_numbers(kPurgeFile, numbers);
 }
@@ -73,7 +76,8 @@ Status Log::Impl::read_purge() {
     numbers.push_back(*number);
   }
   purge = {std::max<int64_t>(numbers[0], 0), numbers[1], {numbers[2], numbers[3]}, numbers[4], {}};
-  for (auto rest = std::span(numbers).subspan(kHeadNumbers); !rest.empty(); rest = rest.subspan(kRaiseNumbers)) {
+  for (auto rest = std::span(numbers).subspan(kHeadNumbers); !rest.empty();
+       rest = rest.subspan(kRaiseNumbers)) {
     purge.raises.push_back({rest[0], rest[1], static_cast<uint64_t>(rest[2]), {rest[3], rest[4]}});
     if (rest[5] != kNotLowered) purge.raises.back().before_lowering = {rest[5], rest[6]};
   }

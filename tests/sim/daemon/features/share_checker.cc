@@ -95,9 +95,14 @@ void ShareChecker::add_dead_letter(const Seen& letter) {
   if (letter.id == UINT64_MAX) return;
   const Record& record = ledger_.recognize("a dead letter", letter);
   dead_letters_.insert(record.id);
-  const auto known = courses_.find({record.partition, record.offset});
-  const Course course = known != courses_.end() ? known->second : Course();
-  if (!course.is_rejected && !course.has_failed && !may_have_missed_deliveries(course.delivered_at))
+  // A producer without idempotence may have written the record at several offsets.
+  const auto has_failed = [&](const auto& place) {
+    if (place.second != &record) return false;
+    const auto known = courses_.find({record.partition, place.first});
+    const Course course = known != courses_.end() ? known->second : Course();
+    return course.is_rejected || course.has_failed || may_have_missed_deliveries(course.delivered_at);
+  };
+  if (std::ranges::none_of(ledger_.placed(record.partition), has_failed))
     found("skipped", "offset {} of {} is a dead letter, but has not failed", record.offset, record.partition);
 }
 

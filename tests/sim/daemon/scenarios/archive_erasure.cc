@@ -1,5 +1,7 @@
 // What was deleted stays deleted in restores, replays and tiered reads, and a restore has exactly the records
 // that were asked for.
+#include <fstream>
+
 #include "scenarios/archived.h"
 #include "scenarios/clients.h"
 #include "scenarios/platform.h"
@@ -94,6 +96,22 @@ void raised_retention_keeps_the_backup(Site& site) {
   site.tool("topic alter-config orders --set retention.ms=-1");
   os::sleep(2 * kSecond);
   EXPECT(restored(site, "copy") == Words(Range{0, 200}));
+}
+
+void trim_of_tiered_records_reaches_an_idle_mirror(Site& site) {
+  use_bucket(site, "orders");
+  site.start_alone(1);
+  create_tiered(site, "orders", 3);
+  site.start_alone(2);
+  const Operator source = site.via(1), target = site.via(2);
+  std::ofstream("link.json") << Json{{"bootstrap", {site.address(1)}},
+                                     {"flows", {{{"topics", "orders"}, {"into", "copy"}}}}};
+  target.tool("link create eu --file link.json");
+  EVENTUALLY(target.attempt("topic describe copy"));
+  target.expect_records("copy", Range{0, 300});
+  os::sleep(5 * kSecond);
+  source.tool("topic trim-prefix orders -o 50 --no-confirm");
+  target.expect_records("copy", Range{50, 300});
 }
 
 // Hour 0 was a day ago, so a retention of 22.5 hours keeps only hour 2.
@@ -240,7 +258,9 @@ void mirror_has_the_records_of_a_second_restore(Site& site) {
 
 const Subject kSubject("archive-erasure",
                        {SCENARIO(trimmed_records), SCENARIO(trimmed_while_the_store_fails),
-                        SCENARIO(purged_by_retention), SCENARIO(purge_outlasts_restarts_and_an_outage),
+                        SCENARIO(purged_by_retention),
+                        SCENARIO(trim_of_tiered_records_reaches_an_idle_mirror),
+                        SCENARIO(purge_outlasts_restarts_and_an_outage),
                         SCENARIO(raised_retention_keeps_the_backup), SCENARIO(tiered_retention_is_raised),
                         SCENARIO(deleted_keys), SCENARIO(exact_time_range),
                         SCENARIO(transactions_end_after_the_range), SCENARIO(records_without_timestamps),

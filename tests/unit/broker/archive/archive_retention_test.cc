@@ -35,11 +35,10 @@ TEST_P(ArchiveRetentionTest, OldRecords_AreDeletedWhereNothingKeepsThem) {
   }
   for (const char* name : {"c-deleted-compacted", "e-deleted"})
     ASSERT_TRUE(client.call<wire::DeleteTopicsResponse>(delete_request(name), 6));
-  // A segment of the old one; a segment, the settings and four marks of the deleted one.
+  // A segment of the old one; a segment, the settings and at least four marks of the deleted one.
   EXPECT_TRUE(eventually(
-      [&] { return broker.metric("kafka_server_brokertopicmetrics_remotedeleterequests_total") == 7; }));
-  EXPECT_TRUE(stored("d-old").empty());
-  EXPECT_TRUE(stored("e-deleted").empty());
+      [&] { return broker.metric("kafka_server_brokertopicmetrics_remotedeleterequests_total") >= 7; }));
+  EXPECT_TRUE(eventually([&] { return stored("d-old").empty() && stored("e-deleted").empty(); }));
   for (const char* name : {"a-for-ever", "b-compacted", "b-kept-by-topic", "c-deleted-compacted"})
     EXPECT_EQ(stored(name).size(), 1u) << name;
 }
