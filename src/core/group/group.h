@@ -6,6 +6,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -59,6 +60,10 @@ struct Group {
   std::list<JournalBatch> journal;        // the first is under way
   bool lost_members = false;              // the journal has failed, so they have to be loaded again
   std::shared_ptr<StateWork> state_work;  // see share_offsets.h
+
+  // Members of this classic generation may still have positions in these deleted topics.
+  int32_t outdated_generation = -1;
+  std::set<std::string, std::less<>> deleted_topics;
 
   OffsetMap offsets;
   std::map<ProducerId, OffsetMap> transactional_offsets;
