@@ -36,6 +36,7 @@ constexpr Needs kCopy{kConfigureCluster, kReadTopics, kWriteTopics, Need{kCreate
 // The first match counts. Records and schemas also need an ACL that allows, which their routes check.
 constexpr Rights kRights[] = {
     {"GET", "/v1/session", {}},
+    {"GET", "/metrics", {kSeeTopics, kSeeGroups}},
     {"GET", "/v1/activity", {kSeeReports, kSeeTopics, kSeeGroups}},
     {"GET", "/v1/cluster", {kSeeCluster}},
     {"GET", "/v1/health", {kSeeCluster, kSeeReports}},
@@ -150,7 +151,7 @@ std::optional<security::Rule> find_denial(const broker::Broker& broker, const se
 
 std::optional<admin::Refusal> refusal_by_acls(const broker::Broker& broker, const admin::Caller& caller,
                                               const admin::HttpRequest& request) {
-  if (broker.state() != broker::BrokerState::kServing || !broker.has_access_rules()) return std::nullopt;
+  if (!broker.has_access_rules()) return std::nullopt;
   const auto principal =
       caller.user.empty() ? security::Principal() : security::Principal::of_user(caller.user);
   const auto rule = find_denial(broker, principal, request);
