@@ -16,6 +16,7 @@
 #include "tributary/link/record_selector.h"
 #include "tributary/link/source_target.h"
 #include "tributary/link/start_points.h"
+#include "tributary/link/tombstone_watch.h"
 #include "tributary/link/truncation_detector.h"
 #include "tributary/replica/partition.h"
 #include "tributary/wire/archive_notes.h"
@@ -123,6 +124,8 @@ class GatherSource final : public SourceTarget {
 
   replica::FetchAction begin() const override;
   replica::FetchPosition position() const override;
+  void on_response(const replica::ResponseTimes& times) override { tombstones_.on_response(times); }
+  void on_no_news(TimestampMs asked_ms) override { tombstones_.on_no_news(asked_ms, next_); }
   replica::FetchAction on_answer(const wire::FetchResponse::PartitionData& answer) override;
 
   replica::FetchAction on_source_offsets(Offset start, Offset end, Offset at_time) override;
@@ -150,6 +153,8 @@ class GatherSource final : public SourceTarget {
   replica::FetchAction skip_to(Offset start);
   replica::FetchAction skip_hole(const wire::ArchiveNotes& notes, const std::string& why);
   replica::FetchAction continue_at_fork(Offset fork, LeaderEpoch epoch);
+  replica::FetchAction reread_reopened(const wire::FetchResponse::PartitionData& answer);
+  replica::FetchAction check_tombstones(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction hear_witness(const wire::FetchResponse::PartitionData& answer);
   replica::FetchAction seek_witness(Offset start, Offset end);
   Witnesses unwritten_witnesses(const wire::BatchView& batch) const;
@@ -199,6 +204,7 @@ class GatherSource final : public SourceTarget {
   };
   std::optional<Hearing> hearing_;
   TruncationDetector truncation_;
+  TombstoneWatch tombstones_{omitted_.complete_at};
   Offset source_end_ = -1;
   Offset stable_end_ = -1;
   Offset source_start_ = -1;

@@ -69,6 +69,8 @@ struct Omissions {
   int64_t unparsable = 0;  // records that the filter could not read; only a replay keeps this count
   int32_t key_partitions =
       0;  // so many partitions share the source's keys (GatherLayout::by_key); 0: none do
+  TimestampMs complete_at = 0;             // see TombstoneWatch; 0: not known
+  LeaderEpoch cut_epoch = kNoLeaderEpoch;  // the flow has reread what a failback in this epoch has reopened
   bool operator==(const Omissions&) const = default;
 };
 

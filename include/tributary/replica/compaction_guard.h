@@ -36,9 +36,9 @@ struct TombstoneNote {
   static std::optional<TombstoneNote> find(const wire::FetchResponse::PartitionData& answer);
 };
 
-// A leader tells its followers how far links have copied its log.
-std::vector<uint8_t> encode(const storage::CopyPositions& copies);
-void note_copies(const wire::FetchResponse::PartitionData& answer, storage::Log& log);
+// A leader tells its followers how far links have copied its log, and tells each link its own position.
+std::vector<uint8_t> encode(std::span<const storage::CopyPosition> copies);
+std::vector<storage::CopyPosition> find_copies(const wire::FetchResponse::PartitionData& answer);
 
 class CompactionGuard {
  public:

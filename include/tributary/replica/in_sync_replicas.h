@@ -99,8 +99,8 @@ class InSyncReplicas {
   const std::vector<NodeId>& isr() const { return state_.isr; }
   bool is_member(NodeId id) const;
   const PartitionRegistration& state() const { return state_; }
-  // The lowest log start of all live replicas, for DeleteRecords.
-  Offset low_watermark(Offset own_start) const;
+  // For DeleteRecords: the lowest log start of the replicas that run, and of those that could be elected.
+  Offset low_watermark(Offset own_start, int min_isr) const;
   std::optional<Offset> log_end_of(NodeId follower) const;
   std::string describe(int64_t now_ms) const;  // one line for each follower
   // Returns the in-sync follower with the highest log end that has `offset` and for which `wanted` returns

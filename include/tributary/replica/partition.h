@@ -188,7 +188,7 @@ class Partition {
   }
   // Where the log will begin once all requested deletions are done.
   Offset asked_log_start() const { return std::max(log_->start_offset(), asked_start_); }
-  // Waits until no live replica has records below `offset`, or the leader's role ends. `done` is called once,
+  // Waits until low_watermark() has reached `offset`, or the leader's role ends. `done` is called once,
   // unless somebody set `ended` before.
   struct DeletionWait {
     Offset offset = 0;
@@ -219,9 +219,10 @@ class Partition {
   bool write_scheduled = false;  // the shard notes here that flush() is due at the end of its turn
   bool is_mirror = false;        // the shard notes here that only a link may write to the partition
   bool is_restoring = false;     // and that clients may write when the archive's records are here
-  bool is_copy = false;      // and that it began as a mirror or a restore, even if clients may write by now
-  bool is_blocked = false;   // and that nobody may write, because another cluster takes or has taken over
-  Offset refilled_end = -1;  // and that a consumer up to this offset must wait until a failback has ended
+  bool is_copy = false;       // and that it began as a mirror or a restore, even if clients may write by now
+  bool is_blocked = false;    // and that nobody may write, because another cluster takes or has taken over
+  bool is_being_cut = false;  // and that a failback is truncating the log
+  Offset refilled_end = -1;   // and that a consumer up to this offset must wait until a failback has ended
   // A failback empties a compacted log, and copies it again in new epochs. For consumers, the epochs up to
   // `epoch` still reach to `end_offset`, because the records below it are the same.
   storage::EpochEndOffset recopied{kNoLeaderEpoch, -1};

@@ -418,7 +418,7 @@ class Log {
   Status note_unarchived_removals(Offset below);  // by the cleaner of the log that this one copies
   // The cleaner keeps tombstones and markers for the links that copy this log.
   const CopyPositions& copies() const;
-  void note_copy(int64_t copy, Offset offset);
+  void note_copy(const CopyPosition& position);
   // Of a copy: it has all that its source had at this time. This is not stored, and a truncation resets it.
   std::optional<TimestampMs> complete_at() const;
   void set_complete_at(std::optional<TimestampMs> time);

@@ -66,8 +66,11 @@ inline constexpr uint32_t kRefusalTag = 10'100;
 // For a compacted partition in a response to the Fetch of a follower or a link: replica::TombstoneNote.
 inline constexpr uint32_t kTombstonesTag = 10'110;
 // For a partition in a link's Fetch, an int64: storage::copy_id(). For a compacted partition in a response to
-// a follower: pairs of such an id and of the offset that the link has last asked for.
+// a follower or a link: see replica::find_copies().
 inline constexpr uint32_t kCopyTag = 10'113;
+// For a partition in a response to a link, an int64 and an int32: the offset and the epoch of
+// replica::Partition::reopened.
+inline constexpr uint32_t kReopenedTag = 10'114;
 // An int64: DeleteRecords, and not retention, has removed the records below this offset. It is in responses
 // to the Fetch of a follower or a link, and next to the log start in ListOffsets if archive notes are wanted.
 // In Fetch, a second int64 may follow: the records below that offset had expired before.

@@ -250,10 +250,18 @@ void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
 }
 
 void FetchPart::add_notes_for_copies(replica::Partition& partition, FetchItem& item) {
-  if (terms_.from_follower() && !partition.log().copies().all().empty())
-    item.answer.unknown_tags.add(wire::kCopyTag, memory().copy(replica::encode(partition.log().copies())));
   if (const auto note = partition.on_fetch_of_copy(item.of->ask.offset, item.of->ask.copy))
     item.answer.unknown_tags.add(wire::kTombstonesTag, memory().copy(note->encode()));
+  const storage::CopyPositions& copies = partition.log().copies();
+  const storage::CopyPosition* own = copies.find(item.of->ask.copy);
+  const auto told = terms_.from_follower() ? std::span(copies.all()) : std::span(own, own != nullptr ? 1 : 0);
+  if (!told.empty()) item.answer.unknown_tags.add(wire::kCopyTag, memory().copy(replica::encode(told)));
+  if (item.of->ask.copy != 0 && partition.reopened.end_offset >= 0 && !partition.is_being_cut) {
+    std::array<uint8_t, sizeof(Offset) + sizeof(int32_t)> reopened{};
+    store_be(reopened.data(), partition.reopened.end_offset);
+    store_be(reopened.data() + sizeof(Offset), raw(partition.reopened.epoch));
+    item.answer.unknown_tags.add(wire::kReopenedTag, memory().copy(reopened));
+  }
   if (partition.deleted_until() == 0) return;
   std::array<uint8_t, 2 * sizeof(Offset)> until{};
   store_be(until.data(), partition.deleted_until());

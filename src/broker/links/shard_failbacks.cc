@@ -37,11 +37,11 @@ void ShardLinks::note_failback(replica::Partition& partition) const {
   const link::MirrorTopic* mirror = mirror_of(topic);
   const link::Cut* cut = mirror != nullptr ? failbacks_->cut_of(topic, partition.topic_id()) : nullptr;
   const link::Tail* tail = cut != nullptr ? cut->tail_of(index) : nullptr;
+  partition.is_being_cut = mirror != nullptr && mirror->state == link::MirrorTopicState::kReturning;
   partition.refilled_end = -1;
   partition.recopied = partition.reopened = {kNoLeaderEpoch, -1};
   if (tail == nullptr) return;
-  if (partition.is_mirror)
-    partition.refilled_end = mirror->state == link::MirrorTopicState::kReturning ? tail->end : tail->common;
+  if (partition.is_mirror) partition.refilled_end = partition.is_being_cut ? tail->end : tail->common;
   // A failover may have ended the copy early.
   const Offset copied = link::has_left_its_source(mirror->state) ? common_end(*mirror, index) : tail->common;
   if (tail->is_cut()) partition.recopied = {LeaderEpoch{tail->epoch}, std::min(tail->common, copied)};

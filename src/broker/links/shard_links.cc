@@ -165,10 +165,9 @@ SourceFetch& ShardLink::lane_of(Copy& copy, const link::ReadRoute& route, bool i
   const SourceIsolation isolation = copy.mirror ? SourceIsolation::kAll : SourceIsolation::kCommitted;
   const link::FlowDefinition& flow = work_->link->flows[copy.feed.flow];
   // The source applies the filter as it stands. Which of the tombstones count is decided here.
-  const std::string filter = copy.feed.is_table ? std::string(link::kTableFilterPrefix) + flow.filter
-                             : copy.feed.keeps_tombstones
-                                 ? fmt::format("({}) or not value exists", flow.filter)
-                                 : flow.filter;
+  const std::string filter = !copy.feed.keeps_tombstones ? flow.filter
+                             : copy.feed.is_table        ? std::string(link::kTableFilterPrefix) + flow.filter
+                                                  : fmt::format("({}) or not value exists", flow.filter);
   const SourceFetch::Way way{route.broker, route.tells_rack, isolation, filter, flow.archive, is_behind};
   for (size_t number = spread % connections;; number += connections) {
     auto& lane = lanes_[{way, number}];
@@ -612,7 +611,7 @@ void ShardLinks::note_origin(replica::Partition& partition) const {
   // A failback will make the source a copy of this partition.
   if (mirror != nullptr && mirror->state == link::MirrorTopicState::kDetaching &&
       mirror->link != link::kArchiveLink && partition.log().config().compact_policy)
-    partition.log().note_copy(storage::copy_id(mirror->topic_id, index), partition.high_watermark());
+    partition.log().note_copy({storage::copy_id(mirror->topic_id, index), partition.high_watermark()});
 }
 
 void ShardLinks::on_image(const control::ImagePtr& before, const control::ImagePtr& image) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/link/gather_source.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::link {
 
@@ -20,6 +21,23 @@ FetchAction GatherSource::continue_at_fork(Offset fork, LeaderEpoch epoch) {
   resume_from(end, epoch);
   continue_ancestors();
   return {FetchAction::Kind::kBackOff, -1, why};
+}
+
+// A failback has removed the abort marker of a transaction that the flow has skipped, and the transaction may
+// commit now. The records in between are read again too, so that the last value of each key is the source's.
+FetchAction GatherSource::reread_reopened(const wire::FetchResponse::PartitionData& answer) {
+  const auto bytes = wire::find_own_tag(answer.unknown_tags, wire::kReopenedTag);
+  if (!bytes || bytes->size() < sizeof(Offset) + sizeof(int32_t)) return {};
+  const LeaderEpoch epoch{load_be<int32_t>(bytes->data() + sizeof(Offset))};
+  if (std::exchange(omitted_.cut_epoch, epoch) == epoch) return {};
+  const Offset first = std::max({load_be<Offset>(bytes->data()), omitted_.began, source_start_});
+  const Offset read = next_;
+  if (read <= first || home_.table.find(key_) == nullptr) return {};
+  FetchAction action = continue_at_fork(first, kNoLeaderEpoch);
+  add_span(omitted_.repeated, {next_, read});
+  action.why =
+      fmt::format("a failback has reopened a transaction, so offsets from {} on are read again", next_);
+  return action;
 }
 
 // A replay has its offsets in its definition. Batches that wait for their dead letters are fetched again.

@@ -126,6 +126,7 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch, int64_t rewind, T
   if (rewinds_) {
     rewound_from_ = next;
     omitted_.lost_offsets = omitted_.unparsable = omitted_.older_than = omitted_.older_until = 0;
+    omitted_.complete_at = 0;
   } else {
     done_until_ = done_until;
     continue_ancestors();
@@ -147,6 +148,7 @@ void GatherSource::continue_ancestors() {
     const Offset read = std::min(staged ? staged->next : written->next, ancestor.end);
     if (read <= next_) continue;
     if (next_ < 0 || next_ == omitted_.began) omitted_.began = read;
+    omitted_.complete_at = written->omitted.complete_at;
     omitted_.older_than = written->omitted.older_than;
     omitted_.older_until = std::min(written->omitted.older_until, ancestor.end);
     resume_from(read, kNoLeaderEpoch);
@@ -335,6 +337,8 @@ FetchAction GatherSource::on_answer(const Answer& answer) {
   stable_end_ = answer.last_stable_offset;
   source_start_ = answer.log_start_offset;
   if (hearing_) return hear_witness(answer);
+  if (FetchAction action = reread_reopened(answer); action.kind != Kind::kFetch) return action;
+  if (FetchAction action = check_tombstones(answer); action.kind != Kind::kFetch) return action;
   aborted_ = AbortedRecords(answer);
   const ByteView batches = answer.records.value_or(ByteView{});
   if (begins_within(batches)) {
@@ -342,6 +346,21 @@ FetchAction GatherSource::on_answer(const Answer& answer) {
     return {};
   }
   return take(batches);
+}
+
+FetchAction GatherSource::check_tombstones(const Answer& answer) {
+  if (!known_.is_table || flow_->replay ||
+      !tombstones_.has_missed(answer, next_, home_.partition.log().config().delete_retention_ms))
+    return {};
+  const std::string why = fmt::format(
+      "the link was behind for so long that compaction in the source may have removed tombstones from offset "
+      "{} on before they were read, so this topic may keep deleted keys; 'tributary platform verify --deep' "
+      "lists them",
+      next_);
+  if (flow_->lost == Lost::kStop)
+    return fail(why + ". Delete this topic to aggregate it again, or continue with 'lost: gap' in the flow");
+  if (last_gap.empty()) last_gap = why;
+  return {};
 }
 
 // A control batch before a batch has its origins. A source that begins inside the batch has not read that.
@@ -411,7 +430,7 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
                                       end_};
   selection.schemas = {known_.catalog, key_.topic};
   selection.keeps_tombstones = known_.keeps_tombstones;
-  selection.is_table = known_.is_table;
+  selection.is_table = known_.is_table && flow_->filter;
   selection.share = {.partition = home_.partition.name().partition, .key_partitions = known_.key_partitions};
   if (known_.key_partitions > 0) selection.key_ids = &home_.key_ids;
   // The source keeps its own dead letters. Otherwise two clusters could pass them to each other for ever.

@@ -69,9 +69,9 @@ void Planner::gather(const PlannedTopic& planned) {
   const bool keeps_producers =
       flow.replay && (link_.name == aside_link(planned.topic) || link_.name == aside_link(planned.into));
   std::optional<TopicStart> start = accounted_start(planned, *topic);
-  const bool filters_table = note_table(planned) && !flow.filter.empty();
+  const bool reads_table = note_table(planned);
   const bool keeps_tombstones =
-      filters_table || (!flow.replay && !flow.filter.empty() && has_policy(topic->name, "compact"));
+      !flow.filter.empty() && (reads_table || (!flow.replay && has_policy(topic->name, "compact")));
   if (!start) return;
   skip_mirrored(planned, *topic, *start);
   if (flow.replay || there.partitions.empty() || layout.reader_of(there.partitions.size() - 1))
@@ -85,7 +85,7 @@ void Planner::gather(const PlannedTopic& planned) {
                              ancestors_of(is_own_source() ? Lineage{} : planned.lineage, i)});
       plan_.feeds.back().keeps_producers = keeps_producers;
       plan_.feeds.back().keeps_tombstones = keeps_tombstones;
-      plan_.feeds.back().is_table = filters_table;
+      plan_.feeds.back().is_table = reads_table;
       plan_.feeds.back().key_partitions = layout.by_key ? static_cast<int32_t>(layout.partitions()) : 0;
     }
   }

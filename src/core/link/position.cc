@@ -83,6 +83,8 @@ std::optional<SourcePosition> read_source(const Wire::SourcePosition& from) {
     position.omitted.forks.push_back({from.forks[i - 1], from.forks[i]});
   position.omitted.unparsable = from.unparsable;
   position.omitted.key_partitions = from.key_partitions;
+  position.omitted.complete_at = from.complete_at;
+  position.omitted.cut_epoch = LeaderEpoch{from.cut_epoch};
   position.kept_before = from.kept_before;
   for (auto rest = std::span(from.witnesses); rest.size() >= 4; rest = rest.subspan(4))
     position.witnesses.push_back({rest[0], LeaderEpoch{static_cast<int32_t>(rest[1])}, rest[2], rest[3]});
@@ -162,6 +164,8 @@ std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_
     out.lost_offsets = source.omitted.lost_offsets;
     out.unparsable = source.omitted.unparsable;
     out.key_partitions = source.omitted.key_partitions;
+    out.complete_at = source.omitted.complete_at;
+    out.cut_epoch = raw(source.omitted.cut_epoch);
     out.older_than = source.omitted.older_than;
     out.older_until = source.omitted.older_until;
     out.began = source.omitted.began;

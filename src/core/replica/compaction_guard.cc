@@ -12,7 +12,7 @@ namespace {
 
 // A copy must come to its end even if delete.retention.ms is 0.
 constexpr int64_t kLongestPauseMs = 60'000;
-constexpr size_t kCopyBytes = 2 * sizeof(int64_t);
+constexpr size_t kCopyBytes = 4 * sizeof(int64_t);
 
 }  // namespace
 
@@ -43,20 +43,23 @@ std::optional<TombstoneNote> TombstoneNote::find(const wire::FetchResponse::Part
       {load_be<int64_t>(at), load_be<int64_t>(at + 8)}, load_be<int64_t>(at + 16), load_be<int64_t>(at + 24)};
 }
 
-std::vector<uint8_t> encode(const storage::CopyPositions& copies) {
-  std::vector<uint8_t> bytes(copies.all().size() * kCopyBytes);
-  for (uint8_t* at = bytes.data(); const storage::CopyPosition& one : copies.all()) {
-    store_be(at, one.copy);
-    store_be(at + 8, one.offset);
-    at += kCopyBytes;
+std::vector<uint8_t> encode(std::span<const storage::CopyPosition> copies) {
+  std::vector<uint8_t> bytes(copies.size() * kCopyBytes);
+  for (uint8_t* at = bytes.data(); const storage::CopyPosition& one : copies) {
+    for (const int64_t number : {one.copy, one.offset, one.missed_below, one.unknown_below})
+      store_be(std::exchange(at, at + sizeof number), number);
   }
   return bytes;
 }
 
-void note_copies(const wire::FetchResponse::PartitionData& answer, storage::Log& log) {
+std::vector<storage::CopyPosition> find_copies(const wire::FetchResponse::PartitionData& answer) {
+  std::vector<storage::CopyPosition> copies;
   for (ByteView rest = wire::find_own_tag(answer.unknown_tags, wire::kCopyTag).value_or(ByteView());
-       rest.size() >= kCopyBytes; rest = rest.subspan(kCopyBytes))
-    log.note_copy(load_be<int64_t>(rest.data()), load_be<int64_t>(rest.data() + 8));
+       rest.size() >= kCopyBytes; rest = rest.subspan(kCopyBytes)) {
+    const auto number = [&](size_t index) { return load_be<int64_t>(rest.data() + index * sizeof(int64_t)); };
+    copies.push_back({number(0), number(1), number(2), number(3)});
+  }
+  return copies;
 }
 
 // Half of the time is left for the length of a pass, and for the difference between the source's clocks.

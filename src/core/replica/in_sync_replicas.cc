@@ -238,10 +238,12 @@ ErrorCode InSyncReplicas::check_committed(int min_isr) const {
                                                  : ErrorCode::kNone;
 }
 
-Offset InSyncReplicas::low_watermark(Offset own_start) const {
+// Below the minimum, the controller may also elect replicas that have left the ISR (KIP-966).
+Offset InSyncReplicas::low_watermark(Offset own_start, int min_isr) const {
   Offset lowest = own_start;
   for (const RemoteReplica& follower : followers_) {
-    if (active_epoch_(follower.id)) lowest = std::min(lowest, follower.log_start);
+    if (active_epoch_(follower.id) || in_maximal(follower.id) || is_under_min(min_isr))
+      lowest = std::min(lowest, follower.log_start);
   }
   return lowest;
 }

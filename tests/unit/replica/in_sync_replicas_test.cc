@@ -233,13 +233,15 @@ TEST_F(InSyncReplicasTest, ReplicasChange_KnownFollowersKeepTheirPlace) {
   EXPECT_EQ(fetch(replicas, kSecond, 120, 120), ErrorCode::kUnknownLeaderEpoch);
 }
 
-TEST_F(InSyncReplicasTest, LowWatermark_IsTheLowestStartOfTheLiveReplicas) {
+TEST_F(InSyncReplicasTest, LowWatermark_IsTheLowestStartOfThoseThatRunOrCouldLead) {
   auto replicas = make({kSelf, kSecond});
   replicas.on_fetch({kSecond, 20, 120, 40, 120}, now_);
   replicas.on_fetch({kThird, 30, 120, 30, 120}, now_);
-  EXPECT_EQ(replicas.low_watermark(50), 30);
+  EXPECT_EQ(replicas.low_watermark(50, 2), 30);
   active_.erase(kThird);
-  EXPECT_EQ(replicas.low_watermark(50), 40);
+  active_.erase(kSecond);
+  EXPECT_EQ(replicas.low_watermark(50, 2), 40);
+  EXPECT_EQ(replicas.low_watermark(50, 3), 30);
 }
 
 // Whatever comes in whatever order: what the high watermark passes is on every member that the controller can

@@ -79,7 +79,8 @@ Result<BatchFilter::Outcome> BatchFilter::filter(const BatchHeader& header, Byte
   if (!verdict.records_go) TRIBUTARY_TRY(filter_records(batch, verdict, outcome, out));
   if (outcome.records_kept == 0 && verdict.keep_if_empty) wire::write_empty_batch(batch, out);
   outcome.size = out.size() - before;
-  if (outcome.has_expired) removed_below_ = batch.next_offset();
+  if (outcome.has_expired) expired_.any = batch.next_offset();
+  if (outcome.has_expired && !header.is_control()) expired_.tombstone = batch.next_offset();
   return outcome;
 }
 

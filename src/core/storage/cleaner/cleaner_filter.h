@@ -55,8 +55,12 @@ class BatchFilter {
   // `bytes` must be a whole batch with a valid CRC. Returns kCorruption if its records cannot be read.
   Result<Outcome> filter(const BatchHeader& header, ByteView bytes, BatchPosition position,
                          CleanedTransactions& transactions, std::vector<uint8_t>& out);
-  // Returns the end of the last batch from which a tombstone or marker has expired since the last call, or 0.
-  Offset take_removed_below() { return std::exchange(removed_below_, 0); }
+  // The ends of the last batches from which something has expired since the last call, or 0.
+  struct Expired {
+    Offset any = 0;  // a tombstone or a marker
+    Offset tombstone = 0;
+  };
+  Expired take_expired() { return std::exchange(expired_, {}); }
 
  private:
   // What is decided about a batch before its records are read.
@@ -86,7 +90,7 @@ class BatchFilter {
   const LastBatches& now_;
   const LastBatches& at_bound_;
   FilterRules rules_;
-  Offset removed_below_ = 0;
+  Expired expired_;
   std::vector<uint8_t> plain_;
   std::vector<Candidate> candidates_;  // the records of one batch
   std::vector<wire::RecordView> kept_;

@@ -194,8 +194,8 @@ void Log::note_removed_tombstones(Offset below) { impl_->note_removed_tombstones
 Offset Log::unarchived_removals_below() const { return impl_->unarchived_removals_below; }
 Status Log::note_unarchived_removals(Offset below) { return impl_->note_unarchived_removals(below); }
 const CopyPositions& Log::copies() const { return impl_->copies; }
-void Log::note_copy(int64_t copy, Offset offset) {
-  if (impl_->copies.note(copy, offset)) impl_->store_copies();
+void Log::note_copy(const CopyPosition& position) {
+  if (impl_->copies.note(position)) impl_->store_copies();
 }
 std::optional<TimestampMs> Log::complete_at() const { return impl_->complete_at; }
 void Log::set_complete_at(std::optional<TimestampMs> time) { impl_->complete_at = time; }

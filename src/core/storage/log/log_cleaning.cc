@@ -168,7 +168,8 @@ Result<SegmentRemoval> Log::Impl::swap_cleaned(Cleaning& pass) {
     return fail(Errc::kBusy, fmt::format("{} lost the segments that were to be replaced", *directory));
   }
   for (const GroupedSegment& source : sources) TRIBUTARY_TRY(source.segment->open_all());
-  const Offset removed_below = pass.state().filter->take_removed_below();
+  const auto [removed_below, tombstones_below] = pass.state().filter->take_expired();
+  if (copies.note_removed_tombstones(tombstones_below)) store_copies();
   if (pass.state().plan.options.tombstones_kept_from == INT64_MAX)
     TRIBUTARY_TRY(note_unarchived_removals(removed_below));
   for (const GroupedSegment& source : sources) source.segment->retire();

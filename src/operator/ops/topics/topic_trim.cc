@@ -57,7 +57,8 @@ wire::DeleteRecordsRequest request_for(const std::vector<PlannedTrim>& trims, in
 // Returns the trims that must be sent again because their leader has changed, if `may_retry` allows that.
 Result<std::vector<PlannedTrim>> ask_leader(Session& session, const std::vector<PlannedTrim>& trims,
                                             bool may_retry, std::vector<TrimmedPartition>& trimmed) {
-  const auto request = request_for(trims, session.cluster().timeout_ms());
+  // The leader gives up first, so that its response names the partitions.
+  const auto request = request_for(trims, session.cluster().timeout_ms() / 10 * 9);
   TRIBUTARY_ASSIGN(const auto answer,
                    session.cluster().ask<wire::DeleteRecordsResponse>(trims.front().leader, request));
   std::set<PartitionId> moved;
@@ -67,7 +68,11 @@ Result<std::vector<PlannedTrim>> ask_leader(Session& session, const std::vector<
         moved.emplace(topic.name, p.partition_index);
         continue;
       }
-      const auto notes = wire::find_archive_notes(p.unknown_tags).value_or(wire::ArchiveNotes{});
+      auto notes = wire::find_archive_notes(p.unknown_tags).value_or(wire::ArchiveNotes{});
+      if (notes.fault.empty() && p.error_code == wire::ErrorCode::kRequestTimedOut)
+        notes.fault =
+            "the deletion may not have reached min.insync.replicas, so the records can come back; check "
+            "'tributary cluster health', and repeat the command";
       if (p.error_code != wire::ErrorCode::kNone)
         session.report.failure(fmt::format("{} partition {}", topic.name, p.partition_index), p.error_code,
                                notes.fault);

@@ -227,6 +227,32 @@ void wrong_cluster_loses_nothing(Site& site) {
   centre.expect_records("eu.orders.saved-1", Range{10, 20});
 }
 
+// The third cluster aggregates the mirror, whose promotion aborts a transaction that the first one commits.
+void aggregate_gets_a_reopened_transaction(Site& site) {
+  for (const int node : {1, 2, 3}) site.start_alone(node);
+  const Operator first = site.via(1), second = site.via(2), third = site.via(3);
+  first.tool("topic create orders -p 1");
+  second.tool("link create first --source {} --topic orders", site.address(1));
+  third.tool("link create second --source {} --topic orders --mode gather", site.address(2));
+  first.produce("orders", Range{0, 1});
+  Teller teller(site, "teller");
+  teller.send("orders", 1);
+  EVENTUALLY(second.attempt("topic describe orders") && second.partition("orders").end == 2);
+  second.tool("link failover first");
+  EVENTUALLY(second.feed("9\n").attempt("produce orders"));
+  EVENTUALLY(third.attempt("topic describe orders"));
+  third.expect_records("orders", {"0", "9"});
+  teller.send("orders", 2).commit();
+  second.tool("link failback first --topic orders");
+  const Words all{"0", "9", "<value-1>", "<value-2>"};
+  third.expect_records("orders", all);
+  site.stop({3});
+  site.start_alone(3);
+  first.produce("orders", Range{5, 6});
+  EVENTUALLY(third.read("orders").back() == "5");
+  EXPECT(third.read("orders").size() == all.size() + 1);
+}
+
 // ---- the commands for a platform
 
 void drill_takes_two_commands(Site& site) {
@@ -510,6 +536,7 @@ const Subject kSubject("failbacks", {SCENARIO(saves_the_tail_with_its_origin),
                                      SCENARIO(lowers_committed_and_pending_offsets),
                                      SCENARIO(running_members_skip_nothing),
                                      SCENARIO(wrong_cluster_loses_nothing),
+                                     SCENARIO(aggregate_gets_a_reopened_transaction),
                                      SCENARIO(drill_takes_two_commands),
                                      SCENARIO(replaced_region_can_take_over_again),
                                      SCENARIO(region_that_takes_over_again_keeps_its_open_transaction),

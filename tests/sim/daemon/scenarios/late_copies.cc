@@ -336,6 +336,33 @@ void paused_aggregate(Site& site) {
   expect_no_tombstone(site);
 }
 
+// The replica that answers has copied its log from the one that has given up waiting.
+void aggregate_that_comes_too_late(Site& site) {
+  prepare(site);
+  site.form();
+  site.start_alone(4);
+  const Operator centre = site.via(4);
+  create(site);
+  site.place("table", {1});
+  write(site, "kept", 1);
+  write(site, "deleted", 2);
+  centre.tool("link create region --source {} --topic table --mode gather", site.address(1));
+  EVENTUALLY(has(centre.tool("topic list"), "table") && table_of(centre, "table").size() == 2);
+  centre.tool("link pause region");
+  os::sleep(61 * kSecond);
+  delete_and_compact(site, 1, [] {});
+  expect_no_tombstone(site);
+  site.place("table", {2});
+  site.stop({2});
+  site.start({2});
+  centre.tool("link resume region");
+  EVENTUALLY(says(centre.attempt("cluster health"), 1, {"may keep deleted keys"}));
+  centre.tool("topic delete table");
+  EVENTUALLY(has(centre.tool("topic list"), "table"));
+  expect_table(centre);
+  centre.wait_until_healthy();
+}
+
 void long_failover(Site& site) {
   prepare(site);
   for (const int node : {1, 2}) site.start_alone(node);
@@ -360,7 +387,7 @@ const Subject kSubject("late-copies",
                         SCENARIO(failback), SCENARIO(defaults_of_the_source), SCENARIO(store_is_down),
                         SCENARIO(restart_while_store_is_down), SCENARIO(left_out_and_moved),
                         SCENARIO(left_out_of_the_archive), SCENARIO(paused_aggregate),
-                        SCENARIO(long_failover)});
+                        SCENARIO(aggregate_that_comes_too_late), SCENARIO(long_failover)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::late_copies

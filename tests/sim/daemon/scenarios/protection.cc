@@ -81,6 +81,21 @@ void only_replica_survives_a_later_power_failure(Site& site) {
   }
 }
 
+// The stopped replica could be elected, and would bring the records back.
+void trim_waits_for_the_minimum_of_replicas(Site& site) {
+  site.form();
+  site.tool("topic create orders -p 1 -c min.insync.replicas=2");
+  site.place("orders", {1, 2});
+  site.produce("orders", Range{0, 10});
+  site.stop({2});
+  EXPECT(says(site.attempt("topic trim-prefix orders -o 5 --no-confirm --timeout 5s"), 1,
+              {"min.insync.replicas"}));
+  site.start({2});
+  site.tool("topic trim-prefix orders -o 5 --no-confirm");
+  site.kill({1});
+  site.via(2).expect_records("orders", Range{5, 10});
+}
+
 void recreated_topic_continues_its_leader_epochs(Site& site) {
   const auto epoch_of = [&](std::string_view topic, size_t partition) -> int {
     return site.json("topic describe {}", topic).at(0).at("partitions").at(partition).at("epoch");
@@ -121,6 +136,7 @@ const Subject kSubject("protection",
                        {SCENARIO(protected_topic_keeps_its_records), SCENARIO(internal_topics_are_protected),
                         SCENARIO(dead_letter_topics_in_use_are_protected),
                         SCENARIO(only_replica_survives_a_later_power_failure),
+                        SCENARIO(trim_waits_for_the_minimum_of_replicas),
                         SCENARIO(recreated_topic_continues_its_leader_epochs)});
 
 }  // namespace
