@@ -19,7 +19,8 @@ struct Coordinator::Impl {
         modern(groups, membership),
         offsets(groups, membership, modern),
         shares(groups, modern, offsets),
-        cuts(groups, modern, shares) {
+        fencing(groups, modern),
+        cuts(groups, fencing, shares) {
     groups.on_loaded([this](Group& group, const StoredRecords& records) {
       modern.restore(group, records);
       membership.loaded(group);
@@ -36,6 +37,7 @@ struct Coordinator::Impl {
   void run(std::string_view id, const RequestInfo& info, const Request& request, Reply<Response> reply,
            Serve serve, Refuse refuse, Needs needs = Needs::kOffsets) {
     Group& group = groups.get(id);
+    if (group.ready()) fencing.fence_if_recreated(group);
     if (group.ready() || (needs == Needs::kMembers && group.has_members())) {
       serve(*this, group, info, request, std::move(reply));
       return groups.update_cache_accounting(group);
@@ -76,6 +78,7 @@ struct Coordinator::Impl {
   ModernMembership modern;
   Offsets offsets;
   ShareOffsets shares;
+  Fencing fencing;
   CutOffsets cuts;
 };
 
@@ -310,6 +313,7 @@ void Coordinator::forget_topics(const std::vector<std::string>& topics, std::str
   impl_->run(group, [this, topics](Group& found) {
     impl_->offsets.forget_topics(found, topics);
     impl_->shares.forget_deleted_topics(found);
+    if (found.ready()) impl_->fencing.note_deleted(found, topics);
   });
 }
 

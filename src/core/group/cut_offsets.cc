@@ -44,7 +44,7 @@ std::optional<Offset> CutOffsets::cut_below(const std::vector<std::string>& topi
 void CutOffsets::lower(Group& group, const std::vector<std::string>& topics, bool fences,
                        const Coordinator::Lowered& done) {
   if (group.type() == GroupType::kShare) return lower_share_group(group, topics, done);
-  if (fences) fence_readers(group, topics);
+  if (fences) fencing_.fence_readers(group, topics, "a failback");
   for (const auto& [producer, pending] : group.transactional_offsets) {
     for (const auto& [key, commit] : pending) {
       if (cut_below(topics, key, commit.offset))
@@ -73,27 +73,6 @@ void CutOffsets::lower(Group& group, const std::vector<std::string>& topics, boo
   };
   records.empty() ? groups_.when_visible(group, finish)
                   : groups_.append_in_pieces(group, std::move(records), finish);
-}
-
-// A member may have read further than it has committed. When it joins again, it begins at the group's offset.
-// Only Java has streams groups, and its consumers notice a truncation by themselves.
-void CutOffsets::fence_readers(Group& group, const std::vector<std::string>& topics) {
-  const auto subscribed = group.classic.subscribed_topics();
-  const auto reads = [&](const std::string& topic) {
-    if (group.modern) return group.type() == GroupType::kConsumer && group.modern->reads(topic);
-    return subscribed ? subscribed->contains(topic) : group.classic.is_consumer();
-  };
-  if (!group.has_members() || std::ranges::none_of(topics, reads)) return;
-  std::vector<std::string> ids;
-  if (group.modern)
-    for (const auto& [id, member] : group.modern->members()) ids.push_back(member->id);
-  for (const auto& [id, member] : group.classic.members()) ids.push_back(member->id);
-  wire::LeaveGroupRequest request;
-  for (const std::string& id : ids) request.members.emplace_back().member_id = id;
-  groups_.environment().report(
-      fmt::format("the members of group {:?} must join again after a failback", group.id));
-  modern_.leave(group, {.version = wire::LeaveGroupRequest::kMaxVersion, .client_id = {}, .client_host = {}},
-                request, [](const wire::LeaveGroupResponse&) {});
 }
 
 // A share group may have acknowledged records that are cut although its start offset is lower. So it always

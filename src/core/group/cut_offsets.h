@@ -1,14 +1,15 @@
 // A failback has cut records off a partition, and others will take their offsets. This lowers the offsets of
 // groups that have read them, so that the groups skip nothing. Groups must be ready. One thread.
 #pragma once
+#include "fencing.h"
 #include "share_offsets.h"
 
 namespace tributary::group {
 
 class CutOffsets {
  public:
-  CutOffsets(Groups& groups, ModernMembership& modern, ShareOffsets& shares)
-      : groups_(groups), modern_(modern), shares_(shares) {}
+  CutOffsets(Groups& groups, Fencing& fencing, ShareOffsets& shares)
+      : groups_(groups), fencing_(fencing), shares_(shares) {}
 
   // See Coordinator::lower_offsets().
   void lower(Group& group, const std::vector<std::string>& topics, bool fences,
@@ -17,13 +18,12 @@ class CutOffsets {
  private:
   std::optional<Offset> cut_below(const std::vector<std::string>& topics, const TopicPartition& key,
                                   Offset offset) const;
-  void fence_readers(Group& group, const std::vector<std::string>& topics);
   void lower_share_group(Group& group, const std::vector<std::string>& topics,
                          const Coordinator::Lowered& done);
   void reset_share_group(Group& group, const StateSteps& summaries, const Coordinator::Lowered& done);
 
   Groups& groups_;
-  ModernMembership& modern_;
+  Fencing& fencing_;
   ShareOffsets& shares_;
 };
 

@@ -179,20 +179,7 @@ void Offsets::expire(Group& group) {
   write_deletions(group, std::move(tombstones), [](ErrorCode) {});
 }
 
-// If a topic is created again, consumers would commit their old positions to it. A rebalance resets these.
-void Offsets::outdate_positions(Group& group, const std::vector<std::string>& topics) {
-  ClassicGroup& classic = group.classic;
-  const auto subscribed = classic.subscribed_topics();
-  const auto is_read = [&](const std::string& topic) { return subscribed->contains(topic); };
-  if (classic.members().empty() || !subscribed || std::ranges::none_of(topics, is_read)) return;
-  if (std::exchange(group.outdated_generation, classic.generation()) != classic.generation())
-    group.deleted_topics.clear();
-  std::ranges::copy_if(topics, std::inserter(group.deleted_topics, group.deleted_topics.end()), is_read);
-  if (classic.state() != GroupState::kPreparingRebalance) membership_.prepare_rebalance(group);
-}
-
 void Offsets::forget_topics(Group& group, const std::vector<std::string>& topics) {
-  outdate_positions(group, topics);
   std::vector<Record> records;
   for (const std::string& topic : topics) {
     // If there is a new topic of the same name, the offsets that were committed for it stay.

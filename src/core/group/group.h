@@ -6,7 +6,6 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -61,9 +60,9 @@ struct Group {
   bool lost_members = false;              // the journal has failed, so they have to be loaded again
   std::shared_ptr<StateWork> state_work;  // see share_offsets.h
 
-  // Members of this classic generation may still have positions in these deleted topics.
-  int32_t outdated_generation = -1;
-  std::set<std::string, std::less<>> deleted_topics;
+  // See fencing.h.
+  std::vector<std::string> deleted_topics;
+  int32_t deleted_in_generation = -1;
 
   OffsetMap offsets;
   std::map<ProducerId, OffsetMap> transactional_offsets;

@@ -38,12 +38,6 @@ TimestampMs expiry(int64_t retention_ms, TimestampMs now) {
   return __builtin_add_overflow(now, retention_ms, &at) ? INT64_MAX : at;
 }
 
-// See Offsets::outdate_positions().
-bool is_outdated(const Group& group, int32_t generation, std::string_view topic) {
-  return group.classic.state() == GroupState::kPreparingRebalance &&
-         generation == group.outdated_generation && group.deleted_topics.contains(topic);
-}
-
 void fail_the_rest(wire::OffsetCommitResponse& response, ErrorCode error) {
   for (auto& topic : response.topics) {
     for (auto& partition : topic.partitions) {
@@ -107,8 +101,6 @@ void Offsets::commit_topic(Group& group, const RequestInfo& info, const wire::Of
       if (!exists || is_for_deleted) return ErrorCode::kUnknownTopicOrPartition;
       if (!work.verdict) work.verdict = may_commit(group, info, request);
       if (*work.verdict != ErrorCode::kNone) return *work.verdict;
-      if (is_outdated(group, request.generation_id_or_member_epoch, topic.name))
-        return info.transaction ? ErrorCode::kIllegalGeneration : ErrorCode::kRebalanceInProgress;
       const auto limit = static_cast<size_t>(groups_.config().offset_metadata_max_bytes);
       const bool too_large = longer_than(partition.committed_metadata.value_or(""), limit);
       return too_large ? ErrorCode::kOffsetMetadataTooLarge : ErrorCode::kNone;

@@ -35,7 +35,6 @@ class Offsets {
  private:
   struct Committing;  // offset_commit.cc
 
-  void outdate_positions(Group& group, const std::vector<std::string>& topics);
   wire::ErrorCode may_commit(Group& group, const RequestInfo& info, const wire::OffsetCommitRequest& request);
   void commit_topic(Group& group, const RequestInfo& info, const wire::OffsetCommitRequest& request,
                     const wire::OffsetCommitRequest::OffsetCommitRequestTopic& topic, Committing& work);

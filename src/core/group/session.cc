@@ -77,7 +77,6 @@ void Membership::reset(Group& group) {
   group.rebalance_timer.reset();
   group.last_written.reset();
   group.classic = ClassicGroup(groups_.environment().wall_ms());
-  group.deleted_topics.clear();
   group.exists = false;
 }
 

@@ -151,20 +151,18 @@ TEST_F(Deletion, DeletedTopic_OfAGroupWithMembers) {
   coordinator->forget_topics({"t"}, "g");
   environment.run();
   EXPECT_EQ(committed("g"), -1);
-  EXPECT_EQ(state("g"), "PreparingRebalance");
+  EXPECT_EQ(state("g"), "Stable");
 }
 
 TEST_F(Deletion, RecreatedTopic_DoesNotGetThePositionsInTheOldOne) {
   const Members members = stable_group("g", 1, {.protocols = {{"range", subscription({"t", "u"})}}});
-  coordinator->forget_topics({"other"}, "g");
-  environment.run();
-  EXPECT_EQ(state("g"), "Stable");
-  environment.add_topic("t", 8);
+  environment.topics.erase("t");
   coordinator->forget_topics({"t"}, "g");
   environment.run();
-  EXPECT_EQ(commit_error(commit("g", "t", 0, 9, {.member = members.ids[0], .generation = 1})),
-            ErrorCode::kRebalanceInProgress);
   commit("g", "u", 0, 5, {.member = members.ids[0], .generation = 1});
+  environment.add_topic("t", 8);
+  EXPECT_EQ(commit_error(commit("g", "t", 0, 9, {.member = members.ids[0], .generation = 1})),
+            ErrorCode::kUnknownMemberId);
   EXPECT_EQ(committed("g"), -1);
   EXPECT_EQ(committed("g", "u"), 5);
 }

@@ -59,6 +59,18 @@ TEST_F(ConsumerGroupTest, Partitions_MoveOnlyAfterTheyAreRevoked_AlsoAcrossCoord
   EXPECT_EQ(probe.consumer.groups[static_cast<size_t>(ModernState::kStable)].value(), 1);
 }
 
+TEST_F(ConsumerGroupTest, RecreatedTopic_FencesOnlyMembersThatStillHoldTheOldOne) {
+  for (const bool has_noticed : {true, false}) {
+    settle();
+    environment.topics.erase("t");
+    environment.add_topic("other", 1);
+    coordinator->forget_topics({"t"}, "g");
+    if (has_noticed) settle();
+    environment.add_topic("t", 8);
+    EXPECT_EQ(beat(a), has_noticed ? ErrorCode::kNone : ErrorCode::kUnknownMemberId);
+  }
+}
+
 TEST_F(ConsumerGroupTest, BadJoins_AreRefusedAndLeaveNoGroup) {
   EXPECT_EQ(beat_with(a, 3), ErrorCode::kGroupIdNotFound);
   EXPECT_EQ(beat_with(a, -3), ErrorCode::kInvalidRequest);
