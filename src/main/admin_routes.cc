@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "route_rights.h"
 #include "tributary/base/build_version.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/web/console.h"
@@ -44,9 +45,9 @@ admin::HttpResponse describe_partition(const broker::Broker& broker, const admin
 
 std::vector<AdminRoute> admin_routes(broker::Broker& broker, const web::HttpApi& api,
                                      std::function<std::string()> own_metrics) {
-  const auto metrics = [&broker, own_metrics = std::move(own_metrics)](const auto&) {
+  const auto metrics = [&broker, own_metrics = std::move(own_metrics)](const auto& request) {
     return admin::HttpResponse{200, "text/plain; version=0.0.4; charset=utf-8",
-                               broker.metrics() + own_metrics()};
+                               without_denied_series(broker, request, broker.metrics() + own_metrics())};
   };
   const auto alive = [&broker](const auto&) {
     const bool is_alive = broker.alive();

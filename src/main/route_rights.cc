@@ -36,7 +36,6 @@ constexpr Needs kCopy{kConfigureCluster, kReadTopics, kWriteTopics, Need{kCreate
 // The first match counts. Records and schemas also need an ACL that allows, which their routes check.
 constexpr Rights kRights[] = {
     {"GET", "/v1/session", {}},
-    {"GET", "/metrics", {kSeeTopics, kSeeGroups}},
     {"GET", "/v1/activity", {kSeeReports, kSeeTopics, kSeeGroups}},
     {"GET", "/v1/cluster", {kSeeCluster}},
     {"GET", "/v1/health", {kSeeCluster, kSeeReports}},
@@ -147,13 +146,47 @@ std::optional<security::Rule> find_denial(const broker::Broker& broker, const se
   return broker.find_denial(principal, host, kAny, Type::kAny, std::nullopt);
 }
 
+security::Principal principal_of(const admin::Caller& caller) {
+  return caller.user.empty() ? security::Principal() : security::Principal::of_user(caller.user);
+}
+
+// Quotes in a value are escaped, so no value looks like a label.
+std::optional<std::string> label_in(std::string_view line, std::string_view label) {
+  size_t at = std::min(line.find(fmt::format("{{{}=\"", label)), line.find(fmt::format(",{}=\"", label)));
+  if (at == std::string_view::npos) return std::nullopt;
+  std::string value;
+  for (at += label.size() + 3; at + 1 < line.size() && line[at] != '"'; ++at) {
+    const bool is_escaped = line[at] == '\\';
+    if (is_escaped) ++at;
+    value += is_escaped && line[at] == 'n' ? '\n' : line[at];
+  }
+  return value;
+}
+
 }  // namespace
+
+std::string without_denied_series(const broker::Broker& broker, const admin::HttpRequest& request,
+                                  std::string metrics) {
+  const security::Principal principal = principal_of(request.caller);
+  const auto is_denied = [&, host = split_address(request.peer).host](Type type, const auto& name) {
+    return broker.find_denial(principal, host, kDescribe, type, name).has_value();
+  };
+  if (!is_denied(Type::kTopic, std::nullopt) && !is_denied(Type::kGroup, std::nullopt)) return metrics;
+  std::string allowed;
+  for (std::string_view rest = metrics; !rest.empty();) {
+    const std::string_view line = rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1);
+    rest.remove_prefix(line.size());
+    const auto topic = label_in(line, "topic"), group = label_in(line, "consumergroup");
+    if (!(topic && is_denied(Type::kTopic, topic)) && !(group && is_denied(Type::kGroup, group)))
+      allowed += line;
+  }
+  return allowed;
+}
 
 std::optional<admin::Refusal> refusal_by_acls(const broker::Broker& broker, const admin::Caller& caller,
                                               const admin::HttpRequest& request) {
   if (!broker.has_access_rules()) return std::nullopt;
-  const auto principal =
-      caller.user.empty() ? security::Principal() : security::Principal::of_user(caller.user);
+  const security::Principal principal = principal_of(caller);
   const auto rule = find_denial(broker, principal, request);
   if (!rule) return std::nullopt;
   return admin::Refusal{admin::Refusal::Kind::kRole, fmt::format("an ACL denies this request to {}: {}",

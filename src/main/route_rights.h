@@ -8,5 +8,8 @@ namespace tributary {
 // Any thread.
 std::optional<admin::Refusal> refusal_by_acls(const broker::Broker& broker, const admin::Caller& caller,
                                               const admin::HttpRequest& request);
+// Removes the series of the topics and groups that the caller may not describe. Any thread.
+std::string without_denied_series(const broker::Broker& broker, const admin::HttpRequest& request,
+                                  std::string metrics);
 
 }  // namespace tributary
