@@ -91,6 +91,20 @@ std::string loss_of_topic(const TopicInfo& topic, std::optional<uint64_t> record
                      partitions == 1 ? "" : "s", held);
 }
 
+// Whoever has agreed to delete an empty topic has not agreed to lose records.
+Status require_still_empty(Session& session, const Metadata& topics) {
+  if (!session.preview.is_active()) return {};
+  const auto spans = list_spans(session.cluster(), topics, {});
+  for (const TopicInfo& topic : topics.topics) {
+    const bool is_empty = count_offsets(topic, spans) == 0;
+    const std::string subject = "topic " + topic.name;
+    TRIBUTARY_ASSIGN(const bool was_empty, session.preview.keep("the size of " + subject, is_empty));
+    if (was_empty)
+      TRIBUTARY_TRY(session.preview.require("the empty " + subject, is_empty, "may have got records"));
+  }
+  return {};
+}
+
 // A login that may not read the configs learns it from the deletion.
 std::set<std::string> find_protected(Session& session, const Metadata& topics) {
   std::vector<ConfigResource> resources;
@@ -195,6 +209,7 @@ Result<std::vector<TopicOutcome>> topic_delete(Session& session, const TopicDele
   TRIBUTARY_TRY(check_no_transaction_is_lost(session.cluster(), found));
   std::vector<TopicOutcome> outcomes;
   if (found.topics.empty()) return outcomes;
+  TRIBUTARY_TRY(require_still_empty(session, found));
   if (options.dry_run) return preview_topic_deletion(session, found);
   const bool by_id = (session.preview.is_bound() || !options.topic_id.empty()) &&
                      std::ranges::count(found.topics, Uuid{}, &TopicInfo::id) == 0;

@@ -24,7 +24,11 @@ Result<std::vector<PlannedTrim>> plan(Session& session, const Metadata& topics, 
   std::vector<PlannedTrim> trims;
   for (const auto& [id, entry] : spans) {
     const std::string what = fmt::format("{} partition {}", id.first, id.second);
-    if (entry.error != wire::ErrorCode::kNone) {
+    if (entry.error == wire::ErrorCode::kOffsetNotAvailable && entry.notes.fault.empty()) {
+      session.report.failure(
+          what, entry.error,
+          "its new leader is waiting for min.insync.replicas; see 'tributary cluster health'");
+    } else if (entry.error != wire::ErrorCode::kNone) {
       session.report.failure(what, entry.error, entry.notes.fault);
     } else if (bound.kind == OffsetBound::Kind::kExact && bound.value > entry.span.end) {
       session.report.failure(what, wire::ErrorCode::kOffsetOutOfRange,

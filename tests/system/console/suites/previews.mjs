@@ -152,6 +152,11 @@ export const tests = {
     await cluster.produce("saved", ["new"]);
     await assert.rejects(trim("-o", "end"), /recreated/);
     assert.deepEqual(await cluster.values("saved"), ["new"]);
+    await cluster.recreateTopic("saved");
+    const remove = ["topic", "delete", "saved", "--preview", `${stage.folder}/delete`];
+    await cluster.tool(...remove, "--dry-run");
+    await cluster.produce("saved", ["first"]);
+    await assert.rejects(cluster.tool(...remove), /may have got records/);
   },
 
   async "the CLI changes no topic that was recreated while it waited for a yes"({ cluster, stage }) {
