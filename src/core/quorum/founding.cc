@@ -385,7 +385,9 @@ std::string Founding::describe() const {
     return fmt::format("waiting for {} to form cluster {}", fmt::join(missing, ", "), promised_->cluster_id);
   }
   if (knows_cluster()) return "found a cluster; waiting for its controllers to respond";
-  if (options_.size == 0) return "waiting for a controller to send the cluster ID and the node ID";
+  if (options_.size == 0)
+    return "waiting for a controller to send the cluster ID and the node ID; a broker that is its own only "
+           "controller accepts no other nodes";
   size_t known = 0;
   for (const Endpoint& seed : options_.seeds) {
     const bool is_service = seed.port == 0;  // DNS has not resolved this service
