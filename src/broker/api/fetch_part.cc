@@ -250,9 +250,14 @@ void FetchPart::read_item(Shard& here, const Access& access, FetchItem& item) {
 }
 
 void FetchPart::add_notes_for_copies(replica::Partition& partition, FetchItem& item) {
+  // A link that names a log start has records already. They may be older than what the cleaner has removed.
+  storage::Log& log = partition.log();
+  if (const auto& ask = item.of->ask;
+      ask.copy != 0 && ask.log_start >= 0 && log.config().compact_policy && !log.copies().find(ask.copy))
+    log.note_copy({ask.copy, ask.offset, 0, log.removed_tombstones().below});
   if (const auto note = partition.on_fetch_of_copy(item.of->ask.offset, item.of->ask.copy))
     item.answer.unknown_tags.add(wire::kTombstonesTag, memory().copy(note->encode()));
-  const storage::CopyPositions& copies = partition.log().copies();
+  const storage::CopyPositions& copies = log.copies();
   const storage::CopyPosition* own = copies.find(item.of->ask.copy);
   const auto told = terms_.from_follower() ? std::span(copies.all()) : std::span(own, own != nullptr ? 1 : 0);
   if (!told.empty()) item.answer.unknown_tags.add(wire::kCopyTag, memory().copy(replica::encode(told)));

@@ -228,9 +228,11 @@ FetchAction GatherSource::next_action() {
   return {Kind::kDone, -1, {}};
 }
 
+// The log start tells the source that this flow has read records.
 FetchPosition GatherSource::position() const {
-  if (hearing_) return {witnesses_[hearing_->left - 1].offset, kNoLeaderEpoch, known_.leader, -1};
-  return {fetch_from_, epoch_, known_.leader, -1};
+  const Offset start = next_ > omitted_.began ? omitted_.began : -1;
+  if (hearing_) return {witnesses_[hearing_->left - 1].offset, kNoLeaderEpoch, known_.leader, start};
+  return {fetch_from_, epoch_, known_.leader, start};
 }
 
 // ---- where to read
@@ -348,17 +350,21 @@ FetchAction GatherSource::on_answer(const Answer& answer) {
   return take(batches);
 }
 
+// The source may have been compacted only for a while. Earlier versions have not stored when the flow was
+// complete, but that cannot be before its last record was written.
 FetchAction GatherSource::check_tombstones(const Answer& answer) {
-  if (!known_.is_table || flow_->replay ||
-      !tombstones_.has_missed(answer, next_, home_.partition.log().config().delete_retention_ms))
-    return {};
+  if (flow_->replay || (!known_.is_table && omitted_.complete_at == 0)) return {};
+  if (omitted_.complete_at == 0 && !witnesses_.empty())
+    omitted_.complete_at = std::max<TimestampMs>(witnesses_.back().max_timestamp, 0);
+  if (!tombstones_.has_missed(answer, next_, home_.partition.log().config().delete_retention_ms)) return {};
   const std::string why = fmt::format(
       "the link was behind for so long that compaction in the source may have removed tombstones from offset "
-      "{} on before they were read, so this topic may keep deleted keys; 'tributary platform verify --deep' "
-      "lists them",
+      "{} on before they were read, so this topic may keep deleted keys",
       next_);
   if (flow_->lost == Lost::kStop)
-    return fail(why + ". Delete this topic to aggregate it again, or continue with 'lost: gap' in the flow");
+    return fail(why +
+                ". Delete this topic to aggregate it again, or set 'lost: gap' in the flow and delete the "
+                "keys that the source lacks");
   if (last_gap.empty()) last_gap = why;
   return {};
 }

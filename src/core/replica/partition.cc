@@ -103,10 +103,7 @@ Offset Partition::tombstones_kept_from() const {
 // The cleaner waits for a copy that it has overtaken, or that copy might begin anew again and again.
 std::optional<TombstoneNote> Partition::on_fetch_of_copy(Offset offset, int64_t link_copy) {
   if (!log_->config().compact_policy) return std::nullopt;
-  if (link_copy != 0) {
-    const bool has_read_elsewhere = offset > log_->start_offset() && !log_->copies().find(link_copy);
-    log_->note_copy({link_copy, offset, 0, has_read_elsewhere ? log_->removed_tombstones().below : 0});
-  }
+  if (link_copy != 0) log_->note_copy({link_copy, offset});
   if (offset < log_->first_dirty_offset())
     keeps_tombstones_until_ms_ = environment_.now_ms() + kWaitForCopyMs;
   if (offset >= high_watermark_ && !archive_needs_from_) return std::nullopt;

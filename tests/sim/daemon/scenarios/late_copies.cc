@@ -356,7 +356,19 @@ void aggregate_that_comes_too_late(Site& site) {
   site.stop({2});
   site.start({2});
   centre.tool("link resume region");
-  EVENTUALLY(says(centre.attempt("cluster health"), 1, {"may keep deleted keys"}));
+  const auto expect_failure = [&] {
+    EVENTUALLY(says(centre.attempt("cluster health"), 1, {"may keep deleted keys"}));
+  };
+  expect_failure();
+  site.stop({2, 4});
+  site.files(2).remove("table-0/copied-offsets-checkpoint");
+  site.start({2, 4});
+  expect_failure();
+  site.tool("topic alter-config table --set cleanup.policy=delete");
+  site.stop({4});
+  site.start({4});
+  expect_failure();
+  site.tool("topic alter-config table --set cleanup.policy=compact");
   centre.tool("topic delete table");
   EVENTUALLY(has(centre.tool("topic list"), "table"));
   expect_table(centre);
