@@ -131,6 +131,10 @@ TEST_F(ProfilesTest, CurrentOne_KeepsItsPasswordFromOtherBrokers) {
   EXPECT_TRUE(find_login({}, profiles_, typed_password, "b:1"));
   EXPECT_FALSE(find_login({}, profiles_, typed_password, "b:1,c:1"));
   EXPECT_TRUE(find_login(named, profiles_, typed_password, "c:1"));
+  LoginOptions other_ca;
+  other_ca.tls_ca = "other.crt";
+  EXPECT_THAT(find_login(other_ca, profiles_, typed_password, "c:1").error().message,
+              HasSubstr("is not among"));
 }
 
 TEST_F(ProfilesTest, CurrentOne_CountsUnlessAnotherIsNamed) {

@@ -90,7 +90,8 @@ Status check_receivers(const LoginOptions& options, const ClientProperties& prop
   const bool has_chosen = !options.profile.empty() || !options.command_config.empty() ||
                           !options.password_file.empty() || (!options.user.empty() && !has_saved_password);
   const bool has_login = to_upper(value_of(properties, "security.protocol")).starts_with("SASL");
-  if (has_chosen || !has_login || own.empty() || trusts_only_own_brokers(properties)) return {};
+  const bool is_verified = options.tls_ca.empty() && trusts_only_own_brokers(properties);
+  if (has_chosen || !has_login || own.empty() || is_verified) return {};
   for (const std::string& broker : split(brokers, ',')) {
     if (std::ranges::none_of(own, [&](const std::string& one) { return trim(one) == trim(broker); }))
       return fail(

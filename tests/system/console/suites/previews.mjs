@@ -159,6 +159,13 @@ export const tests = {
     await assert.rejects(cluster.tool(...remove), /may have got records/);
   },
 
+  async "the CLI asks on a terminal although its errors are redirected"({ cluster }) {
+    await cluster.createTopic("quiet");
+    await cluster.produce("quiet", ["kept"]);
+    await assert.rejects(cluster.shell('echo n | script -qec "tributary topic delete quiet 2>/dev/null" /dev/null'), /y\/N/);
+    assert.deepEqual(await cluster.values("quiet"), ["kept"]);
+  },
+
   async "the CLI changes no topic that was recreated while it waited for a yes"({ cluster, stage }) {
     const log = `${stage.folder}/terminal`;
     const recreate = "tributary topic delete asked; tributary topic create asked; echo new | tributary produce asked";
