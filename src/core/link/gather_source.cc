@@ -11,6 +11,7 @@
 #include "tributary/base/crc32c.h"
 #include "tributary/link/hold.h"
 #include "tributary/link/start_points.h"
+#include "tributary/replica/compaction_guard.h"
 
 namespace tributary::link {
 
@@ -353,7 +354,9 @@ FetchAction GatherSource::on_answer(const Answer& answer) {
 // The source may have been compacted only for a while. Earlier versions have not stored when the flow was
 // complete, but that cannot be before its last record was written.
 FetchAction GatherSource::check_tombstones(const Answer& answer) {
-  if (flow_->replay || (!known_.is_table && omitted_.complete_at == 0)) return {};
+  const bool reads_table =
+      known_.is_table || omitted_.complete_at != 0 || !replica::find_copies(answer).empty();
+  if (flow_->replay || !reads_table) return {};
   if (omitted_.complete_at == 0 && !witnesses_.empty())
     omitted_.complete_at = std::max<TimestampMs>(witnesses_.back().max_timestamp, 0);
   if (!tombstones_.has_missed(answer, next_, home_.partition.log().config().delete_retention_ms)) return {};

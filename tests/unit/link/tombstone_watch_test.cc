@@ -10,14 +10,16 @@ namespace {
 
 constexpr int64_t kHourMs = 3'600'000;
 
-// The source is at offset 100, and keeps tombstones for an hour.
+// The source is at offset 100, and keeps tombstones for an hour unless it says five.
 class TombstoneWatchTest : public testing::Test {
  protected:
   bool has_missed(int64_t hour, Offset next, Offset first,
                   const std::vector<storage::CopyPosition>& told = {}) {
     wire::BatchBuilder builder({.base_offset = first});
     builder.append(0, as_bytes("key"), as_bytes("value"));
-    const std::vector<uint8_t> batch = builder.build(), tag = replica::encode(told);
+    std::vector<uint8_t> batch = builder.build(), tag = replica::encode(told);
+    tag.resize(tag.size() + sizeof(int64_t));
+    store_be(&tag[tag.size() - sizeof(int64_t)], 5 * kHourMs);
     wire::FetchResponse::PartitionData answer;
     answer.high_watermark = answer.last_stable_offset = 100;
     answer.records = batch;
@@ -47,7 +49,7 @@ TEST_F(TombstoneWatchTest, IdleTime_DoesNotCountIfTheFlowHasAll) {
 
 TEST_F(TombstoneWatchTest, SourceThatKnowsTheFlow_IsBelieved) {
   EXPECT_TRUE(has_missed(10, 5, 5, {{1, 5, 50, 0}}));
-  EXPECT_FALSE(has_missed(10, 5, 9, {{1, 5, 0, 50}}));
+  EXPECT_FALSE(has_missed(15, 5, 9, {{1, 5, 0, 50}}));
   EXPECT_FALSE(has_missed(90, 5, 9, {{1, 5, 0, 0}}));
   EXPECT_TRUE(has_missed(90, 5, 9, {{1, 5, 0, 50}}));
 }
