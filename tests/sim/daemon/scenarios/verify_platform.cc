@@ -280,7 +280,7 @@ void mirror_fails_over_and_back(Site& site) {
   EXPECT(platform.is_clean());
   EVENTUALLY(platform.eu.attempt("link promote central"));
   EVENTUALLY(platform.eu.feed("back\n").attempt("produce orders"));
-  EXPECT(platform.finds({"missing link orders-0 101-101"}));
+  EVENTUALLY(platform.finds({"missing link orders-0 101-101"}));
   EVENTUALLY(platform.centre.attempt("link failback eu --topic eu.orders"));
   platform.arrives(130, 102);
   EXPECT(platform.is_clean());

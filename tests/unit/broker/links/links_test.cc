@@ -420,10 +420,13 @@ TEST_P(LinksTest, RecordsDeletedWhileTheLinkRests_WhatWasGatheredDoesNotComeAgai
   Client again = here_.client();
   produce(again, topic_here(again, "all"), BatchSpec{.timestamp = kFirst});
   wire::DeleteRecordsRequest request;
+  request.timeout_ms = 10'000;
   auto& topic = request.topics.emplace_back();
   topic.name = "all";
   topic.partitions.push_back({0, -1, {}});
-  ASSERT_TRUE(again.call<wire::DeleteRecordsResponse>(request, 2));
+  const auto deleted = again.call<wire::DeleteRecordsResponse>(request, 2);
+  ASSERT_TRUE(deleted);
+  ASSERT_EQ(deleted->topics.at(0).partitions.at(0).error_code, wire::ErrorCode::kNone);
   link(gather);
   produce(source_client_, events_, BatchSpec{.timestamp = kLast});
   ASSERT_TRUE(eventually([&] { return find_here("all", kLast) >= 0; }));
