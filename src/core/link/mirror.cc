@@ -349,8 +349,13 @@ FetchAction MirrorPartition::check(const Answer& answer) {
 FetchAction MirrorPartition::begin_anew(const Answer& answer, std::string why) {
   follow_deletions(answer);  // or the emptied log would begin with offsets that the source no longer has
   if (has_last_copies(answer.log_start_offset)) return keep_last_copies("at the source, " + why);
-  partition_.log().note_removed_tombstones(
-      shifts().here(answer.high_watermark));  // for mirrors of this mirror
+  storage::Log& log = partition_.log();
+  log.note_removed_tombstones(shifts().here(answer.high_watermark));  // for mirrors of this mirror
+  // Aggregates of this mirror miss the same tombstones.
+  for (const storage::CopyPosition& own : replica::find_copies(answer)) {
+    for (const storage::CopyPosition& reader : std::vector(log.copies().all()))
+      log.note_copy({reader.copy, reader.offset, own.missed_below > 0 ? shifts().here(own.missed_below) : 0});
+  }
   return {Kind::kTruncate, partition_.log().start_offset(), std::move(why)};
 }
 

@@ -375,6 +375,24 @@ void aggregate_that_comes_too_late(Site& site) {
   centre.wait_until_healthy();
 }
 
+void aggregate_of_a_mirror_that_comes_too_late(Site& site) {
+  prepare(site);
+  for (const int node : {1, 2, 3}) site.start_alone(node);
+  const Operator first = site.via(1), second = site.via(2), third = site.via(3);
+  create(first);
+  write(first, "kept", 1);
+  write(first, "deleted", 2);
+  second.tool("link create first --source {} --topic table", site.address(1));
+  third.tool("link create second --source {} --topic table --mode gather", site.address(2));
+  EVENTUALLY(has(third.tool("topic list"), "table") && table_of(third, "table").size() == 2);
+  second.tool("link pause first");
+  os::sleep(61 * kSecond);
+  delete_and_compact(site, 1, [] {});
+  second.tool("link resume first");
+  expect_table(second);
+  EVENTUALLY(says(third.attempt("cluster health"), 1, {"may keep deleted keys"}));
+}
+
 void long_failover(Site& site) {
   prepare(site);
   for (const int node : {1, 2}) site.start_alone(node);
@@ -399,7 +417,8 @@ const Subject kSubject("late-copies",
                         SCENARIO(failback), SCENARIO(defaults_of_the_source), SCENARIO(store_is_down),
                         SCENARIO(restart_while_store_is_down), SCENARIO(left_out_and_moved),
                         SCENARIO(left_out_of_the_archive), SCENARIO(paused_aggregate),
-                        SCENARIO(aggregate_that_comes_too_late), SCENARIO(long_failover)});
+                        SCENARIO(aggregate_that_comes_too_late),
+                        SCENARIO(aggregate_of_a_mirror_that_comes_too_late), SCENARIO(long_failover)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::late_copies
