@@ -162,7 +162,10 @@ export const tests = {
   async "the CLI asks on a terminal although its errors are redirected"({ cluster }) {
     await cluster.createTopic("quiet");
     await cluster.produce("quiet", ["kept"]);
-    await assert.rejects(cluster.shell('echo n | script -qec "tributary topic delete quiet 2>/dev/null" /dev/null'), /y\/N/);
+    await assert.rejects(
+      cluster.shell('echo n | script -qec "tributary topic delete quiet 2>/dev/null" /dev/null'),
+      /y\/N/,
+    );
     assert.deepEqual(await cluster.values("quiet"), ["kept"]);
   },
 
