@@ -35,6 +35,17 @@ UNKNOWN_PLACES = [("t", 2), ("t", -1), ("v", 0)]
 MIXES = [[4, 0, 3, 0, 0, 0], [1, 5, 2, 1, 0, 0], [1, 5, 2, 1, 0, 0], [0, 2, 0, 5, 5, 0.5], [2, 3, 3, 2, 1, 2], [2, 1, 2, 1, 0, 6]]
 
 
+def without_recreation_under_members(steps: list[Step]) -> Iterator[Step]:
+    """Tributary removes the members that still hold the old topic, so the groups would differ from there on."""
+    has_members, deleted = False, set()
+    for step in steps:
+        has_members |= step.action is groups.heartbeat
+        if has_members and step.action is topics.delete:
+            deleted.add(step.arguments["topic"])
+        if step.action is not topics.create or step.arguments["topic"] not in deleted:
+            yield step
+
+
 class Script:
     """`versions` has those that both brokers serve, by API."""
 
@@ -59,7 +70,7 @@ class Script:
         reads = [self.step(logs.fetch, at=at, isolation=level) for at in sorted(set(self.places)) for level in (0, 1)]
         reads += [Step(groups.committed, 9, {"group": group, "stable": True}) for group in "gh"]
         aborts = [self.step(producers.init, who=who) for who in TRANSACTIONAL_PRODUCERS]
-        return steps + reads + aborts + reads
+        return [*without_recreation_under_members(steps), *reads, *aborts, *reads]
 
     def pick(self, *choices: Any) -> Any:
         return self.random.choice(choices)

@@ -280,8 +280,11 @@ void tombstones_pass_a_filter(Site& site) {
   platform.put("profiles", "user2 \n");
   platform.clean_away("profiles", "user2");
   platform.centre.tool("link resume eu");
-  EXPECT(says(platform.run("verify", "--deep"), 1,
-              {"the source has deleted keys that profiles-0 still serves"}));
+  EVENTUALLY(has(platform.centre.attempt("link describe eu").output, "may keep deleted keys"));
+  platform.link()["flows"].back()["lost"] = "gap";
+  EXPECT(says(platform.run("apply"), 0));
+  EVENTUALLY(says(platform.run("verify", "--deep"), 1,
+                  {"the source has deleted keys that profiles-0 still serves"}));
   platform.put("profiles", "user2 \n");
   EVENTUALLY(platform.run("verify", "--deep"));
 }
