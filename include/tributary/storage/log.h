@@ -398,6 +398,8 @@ class Log {
   Offset purged_until() const;
   // The same for a tiered log, where only the archive can tell the offsets. These are the last few.
   const std::vector<RaisedRetention>& raised_retentions() const;
+  // Makes these two count a change since the last process. That works if the log was archived at that time.
+  void watch_retention(bool is_archived);
 
   // The log has no positions of links (link/position.h) from this offset on.
   Offset positions_end() const;

@@ -61,6 +61,7 @@ struct Retention {
 
   static Retention of(const LogConfig& config);
   bool keeps_more_than(const Retention& other) const;  // by one of the limits
+  bool operator==(const Retention&) const = default;
 };
 
 // A tiered partition at the moment when its retention was raised.

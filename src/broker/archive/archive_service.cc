@@ -11,6 +11,7 @@
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
 #include "archive/last_uploads.h"
+#include "archive/late_removals.h"
 #include "archive/store_watch.h"
 #include "shard/state_directory.h"
 #include "tributary/broker/broker.h"
@@ -36,6 +37,7 @@ Status ArchiveService::open(const BrokerOptions& options) {
   archiver = std::make_unique<Archiver>(*this, values);
   damaged_objects = std::make_unique<DamagedObjects>(*this);
   last_uploads = std::make_unique<LastUploads>(*this);
+  late_removals = std::make_unique<LateRemovals>(*this);
   verifier = std::make_unique<ArchiveVerifier>(*this);
   if (options.open_hourly_store) hourly_store = options.open_hourly_store(node.node_id, cancelled);
   hourly_writer = std::make_unique<HourlyWriter>(*this);

@@ -17,6 +17,7 @@ class HoldWatch;
 class HourMarker;
 class HourlyWriter;
 class LastUploads;
+class LateRemovals;
 class StoreWatch;
 struct BrokerOptions;
 
@@ -45,6 +46,7 @@ class ArchiveService {
   std::unique_ptr<Archiver> archiver;
   std::unique_ptr<DamagedObjects> damaged_objects;
   std::unique_ptr<LastUploads> last_uploads;
+  std::unique_ptr<LateRemovals> late_removals;
   std::unique_ptr<ArchiveVerifier> verifier;
   std::unique_ptr<archive::FileStore> hourly_store;  // null: the archive has the hourly files, too
   std::unique_ptr<HourlyWriter> hourly_writer;

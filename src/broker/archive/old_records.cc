@@ -133,7 +133,7 @@ void OldRecords::list(const replica::Partition& partition, Known& known, const L
                       state,
                       partition.log().size_bytes(),
                       archive::epochs_of(partition.log()),
-                      (removals ? removals->pending() : archive::Removals{}).raises};
+                      removals ? removals->pending().raises : partition.log().raised_retentions()};
   faults_.begin(address_of(partition));
   cache().run([this, &store = cache().store(), task = task, address = address_of(partition),
                may_inherit = partition.is_copy && task.from == 0]() mutable {
@@ -193,9 +193,9 @@ void OldRecords::delete_before(const replica::Partition& partition, Offset offse
 Offset OldRecords::first_undeleted(const replica::Partition& partition, const archive::OldLog& old) const {
   if (partition.log().config().compact_policy) return old.end();
   const archive::RemovalWatch* removals = shard_.archive().removals_of(partition);
-  return std::min(
-      std::max({old.trimmed_until(), trimmed_until(partition), removals ? removals->trimmed() : 0}),
-      old.end());
+  return std::min(std::max({old.trimmed_until(), trimmed_until(partition),
+                            removals ? removals->trimmed() : partition.log().purged_until()}),
+                  old.end());
 }
 
 // The topic's retention decides what consumers can read. The objects stay.

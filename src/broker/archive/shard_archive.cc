@@ -137,12 +137,14 @@ void ShardArchive::give_way(const replica::Partition& partition) {
 
 void ShardArchive::on_removing(replica::Partition& partition) {
   partitions_.erase(key_of(partition));
+  not_uploaded_.erase(key_of(partition));
   tiered_.erase(key_of(partition));
   restores_.erase(key_of(partition));
 }
 
 void ShardArchive::stop() {
   partitions_.clear();
+  not_uploaded_.clear();
   restores_.clear();
   old_records_.stop();
 }
@@ -186,6 +188,12 @@ bool ShardArchive::is_uploaded(const std::string& topic, const storage::LogConfi
 void ShardArchive::update_upload(replica::Partition& partition) {
   const std::string& topic = partition.name().topic;
   const bool is_archived = is_uploaded(topic, partition.log().config());
+  partition.log().watch_retention(is_archived || partition.log().config().remote_storage);
+  if (partition.is_leader() && !is_archived) {
+    not_uploaded_.try_emplace(key_of(partition), service_, partition).first->second.look(partition);
+  } else {
+    not_uploaded_.erase(key_of(partition));
+  }
   // A pass that began before the topic was archived would remove tombstones behind the uploads.
   if (is_archived && partition.tombstones_kept_from() == INT64_MAX) partition.log().cancel_cleaning();
   if (!partition.is_leader() || !is_archived) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "archive/archive_service.h"
+#include "archive/late_removals.h"
 #include "archive/led_partition.h"
 #include "archive/old_records.h"
 #include "archive/restore.h"
@@ -122,6 +123,7 @@ class ShardArchive final : public ShardPart {
   OldRecords old_records_;
   TopicChoice stored_, hourly_;
   std::unordered_map<Key, std::unique_ptr<LedPartition>, KeyHash> partitions_;
+  std::unordered_map<Key, LateRemovalWatch, KeyHash> not_uploaded_;  // the others that are led here
   // The tiered partitions that are led here. True: tiering was turned on, and no term has marked that yet.
   std::unordered_map<Key, bool, KeyHash> tiered_;
   std::map<Key, Restore> restores_;

@@ -176,6 +176,7 @@ void Log::set_copied_end(Offset offset) { impl_->copied_end = offset; }
 Offset Log::first_dirty_offset() const { return impl_->first_dirty_offset(); }
 void Log::set_first_dirty_offset(Offset offset) { impl_->first_dirty = std::min(offset, impl_->end_offset); }
 Offset Log::purged_until() const { return std::min(impl_->purge.until, impl_->start_offset); }
+void Log::watch_retention(bool is_archived) { impl_->watch_retention(impl_->config, is_archived); }
 const std::vector<RaisedRetention>& Log::raised_retentions() const { return impl_->purge.raises; }
 Offset Log::deleted_until() const { return impl_->deleted_until; }
 Status Log::note_deleted(Offset until) {

@@ -128,7 +128,8 @@ struct Log::Impl {
   Offset cleaning_bound(TimestampMs now, Offset high_watermark) const;
 
   // log_purge.cc
-  void watch_retention(const LogConfig& next);
+  void watch_retention(const LogConfig& next, bool must_store = false);
+  bool note_retention(const Retention& before, const LogConfig& next);
   void store_purge();
   Status read_purge();
 
@@ -190,6 +191,7 @@ struct Log::Impl {
     Retention before_lowering;
     Offset until = 0;
     std::vector<RaisedRetention> raises;
+    std::optional<Retention> stored;  // the log's retention; null: there is no file
   } purge;
   Offset end_offset = 0;
   std::shared_ptr<const SegmentList> sealed = std::make_shared<const SegmentList>();

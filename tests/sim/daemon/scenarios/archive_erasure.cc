@@ -90,6 +90,64 @@ void purge_outlasts_restarts_and_an_outage(Site& site) {
   EXPECT(restored(site, "copy") == Words(Range{200, 300}));
 }
 
+void purged_by_restarts(Site& site) {
+  back_up(site, 2);
+  const auto restart_with = [&](const char* retention) {
+    site.kill({1});
+    site.settings["log.retention.ms"] = retention;
+    site.start_alone();
+  };
+  os::sleep(2 * kSecond);
+  restart_with("1");
+  leave_disks(site, "orders", 200);
+  os::sleep(2 * kSecond);
+  restart_with("-1");
+  write_hour(site, "orders", 2);
+  wait_for_upload("orders", 300);
+  EXPECT(restored(site, "copy") == Words(Range{200, 300}));
+  EXPECT(restored(site, "whole", "--include-deleted") == Words(Range{0, 300}));
+}
+
+void stop_archiving(const Site& site) {
+  site.tool("config set --broker-defaults tributary.archive.topics=other");
+  os::sleep(kSecond);
+}
+
+void trimmed_while_not_archived(Site& site) {
+  back_up(site, 3);
+  stop_archiving(site);
+  site.tool("topic trim-prefix orders -o 50 --no-confirm");
+  EXPECT(restored(site, "copy") == Words(Range{50, 300}));
+  overload();
+  site.tool("topic trim-prefix orders -o 160 --no-confirm");
+  site.tool("topic delete orders");
+  os::sleep(5 * kSecond);
+  admit_all();
+  EVENTUALLY(has(site.attempt("restore orders --into later --dry-run").errors, "160 offsets"));
+  says(site.attempt("restore orders --into later --wait"), 1, {"may have a gap at its end"});
+  EXPECT(site.read("later") == Words(Range{160, 300}));
+  EVENTUALLY(keys_with({"/orders/", "/trimmed-"}).size() == 1);
+}
+
+void purged_while_not_archived(Site& site) {
+  back_up(site, 2);
+  stop_archiving(site);
+  site.tool("topic alter-config orders --set retention.ms=1");
+  leave_disks(site, "orders", 200);
+  site.tool("topic alter-config orders --delete retention.ms");
+  site.tool("topic delete orders");
+  EVENTUALLY(has(site.attempt("restore orders --into copy --dry-run").errors, "200 offsets"));
+}
+
+void trims_of_other_topics_leave_the_bucket_alone(Site& site) {
+  back_up(site, 1);
+  site.tool("topic create scratch -p 1");
+  site.produce("scratch", Range{0, 10});
+  site.tool("topic trim-prefix scratch -o 5 --no-confirm");
+  os::sleep(5 * kSecond);
+  EXPECT(keys_with({"/scratch/"}).empty());
+}
+
 void raised_retention_keeps_the_backup(Site& site) {
   back_up(site, 2, "-c retention.ms=1");
   leave_disks(site, "orders", 200);
@@ -258,7 +316,9 @@ void mirror_has_the_records_of_a_second_restore(Site& site) {
 
 const Subject kSubject("archive-erasure",
                        {SCENARIO(trimmed_records), SCENARIO(trimmed_while_the_store_fails),
-                        SCENARIO(purged_by_retention),
+                        SCENARIO(purged_by_retention), SCENARIO(purged_by_restarts),
+                        SCENARIO(trimmed_while_not_archived), SCENARIO(purged_while_not_archived),
+                        SCENARIO(trims_of_other_topics_leave_the_bucket_alone),
                         SCENARIO(trim_of_tiered_records_reaches_an_idle_mirror),
                         SCENARIO(purge_outlasts_restarts_and_an_outage),
                         SCENARIO(raised_retention_keeps_the_backup), SCENARIO(tiered_retention_is_raised),
