@@ -6,9 +6,7 @@
 //
 // It does no IO, and lives on the partition's shard.
 #pragma once
-#include <optional>
-
-#include "tributary/replica/fetch_target.h"
+#include "tributary/replica/compaction_guard.h"
 
 namespace tributary::link {
 
@@ -24,17 +22,12 @@ class TombstoneWatch {
   bool has_missed(const wire::FetchResponse::PartitionData& answer, Offset next, int64_t delete_retention_ms);
 
  private:
-  struct Goal {
-    Offset end;
-    TimestampMs asked_ms;
-  };
-
   void note_progress(Offset next);
 
   TimestampMs& complete_at_;
   replica::ResponseTimes times_;
   Offset source_end_ = INT64_MAX;
-  std::optional<Goal> goal_;  // when the flow gets there, it has all that the source had at that time
+  replica::CopyGoal goal_;
 };
 
 }  // namespace tributary::link

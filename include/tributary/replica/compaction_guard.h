@@ -14,6 +14,7 @@
 #include <array>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "tributary/replica/fetch_target.h"
 #include "tributary/storage/log.h"
@@ -37,8 +38,29 @@ struct TombstoneNote {
 };
 
 // A leader tells its followers how far links have copied its log, and tells each link its own position.
-std::vector<uint8_t> encode(std::span<const storage::CopyPosition> copies);
-std::vector<storage::CopyPosition> find_copies(const wire::FetchResponse::PartitionData& answer);
+struct CopyNote {
+  std::vector<storage::CopyPosition> copies;  // empty: the source does not say
+  int64_t delete_retention_ms = 0;            // of the source
+
+  std::vector<uint8_t> encode() const;
+  static CopyNote find(const wire::FetchResponse::PartitionData& answer);
+};
+
+// Tells when a copy has all that its source had at an earlier time.
+class CopyGoal {
+ public:
+  void aim_at(Offset source_end, TimestampMs asked_ms) {
+    if (!goal_) goal_ = {source_end, asked_ms};
+  }
+  // Returns that time, once, if the copy has got there.
+  std::optional<TimestampMs> reach(Offset next) {
+    if (!goal_ || next < goal_->first) return std::nullopt;
+    return std::exchange(goal_, std::nullopt)->second;
+  }
+
+ private:
+  std::optional<std::pair<Offset, TimestampMs>> goal_;
+};
 
 class CompactionGuard {
  public:
@@ -51,16 +73,15 @@ class CompactionGuard {
   // Returns why the copy has to begin anew, or null if it may append the records. It has asked for `next`.
   std::optional<std::string> check(const wire::FetchResponse::PartitionData& answer, Offset next);
   void on_appended(const wire::FetchResponse::PartitionData& answer, Offset next);
+  // For a copy that begins anew. Returns below which offset it must assume that it has missed tombstones; 0:
+  // it has missed none.
+  Offset missed_below(const wire::FetchResponse::PartitionData& answer) const;
 
  private:
   using Removed = std::optional<storage::RemovedTombstones>;  // null: the source does not say
   struct FirstRun {
     Removed removed;
     TimestampMs answered_ms;
-  };
-  struct Goal {
-    Offset high_watermark;
-    TimestampMs asked_ms;
   };
 
   bool continues_first_run(const Removed& removed);
@@ -69,7 +90,7 @@ class CompactionGuard {
   storage::Log& log_;
   ResponseTimes times_;
   std::optional<FirstRun> first_run_;
-  std::optional<Goal> goal_;  // when the copy gets there, it has all that the source had at that time
+  CopyGoal goal_;
   bool has_caught_up_ = false;
 };
 

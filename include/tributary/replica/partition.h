@@ -219,10 +219,11 @@ class Partition {
   bool write_scheduled = false;  // the shard notes here that flush() is due at the end of its turn
   bool is_mirror = false;        // the shard notes here that only a link may write to the partition
   bool is_restoring = false;     // and that clients may write when the archive's records are here
-  bool is_copy = false;       // and that it began as a mirror or a restore, even if clients may write by now
-  bool is_blocked = false;    // and that nobody may write, because another cluster takes or has taken over
-  bool is_being_cut = false;  // and that a failback is truncating the log
-  Offset refilled_end = -1;   // and that a consumer up to this offset must wait until a failback has ended
+  bool is_copy = false;        // and that it began as a mirror or a restore, even if clients may write by now
+  bool is_blocked = false;     // and that nobody may write, because another cluster takes or has taken over
+  bool may_fail_back = false;  // and that another cluster may have taken over, whether or not it is blocked
+  bool is_being_cut = false;   // and that a failback is truncating the log
+  Offset refilled_end = -1;    // and that a consumer up to this offset must wait until a failback has ended
   // A failback empties a compacted log, and copies it again in new epochs. For consumers, the epochs up to
   // `epoch` still reach to `end_offset`, because the records below it are the same.
   storage::EpochEndOffset recopied{kNoLeaderEpoch, -1};

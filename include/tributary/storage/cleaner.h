@@ -32,6 +32,7 @@ class Segment;
 struct CleaningOptions {
   TimestampMs now = 0;
   Offset tombstones_kept_from = INT64_MAX;  // a copy still needs those, and the markers, from here on
+  bool waits_for_all_copies = false;        // also for those that are overdue (copy_positions.h)
   size_t map_bytes = 128 << 20;
   double map_load_factor = 0.9;
   size_t io_buffer_bytes = 256 << 10;  // read and written in one step; larger batches are read whole

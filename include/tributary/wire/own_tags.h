@@ -66,7 +66,7 @@ inline constexpr uint32_t kRefusalTag = 10'100;
 // For a compacted partition in a response to the Fetch of a follower or a link: replica::TombstoneNote.
 inline constexpr uint32_t kTombstonesTag = 10'110;
 // For a partition in a link's Fetch, an int64: storage::copy_id(). For a compacted partition in a response to
-// a follower or a link: see replica::find_copies().
+// a follower or a link: see replica::CopyNote.
 inline constexpr uint32_t kCopyTag = 10'113;
 // For a partition in a response to a link, an int64 and an int32: the offset and the epoch of
 // replica::Partition::reopened.

@@ -261,10 +261,8 @@ void FetchPart::add_notes_for_copies(replica::Partition& partition, FetchItem& i
   const storage::CopyPosition* own = copies.find(item.of->ask.copy);
   const auto told = terms_.from_follower() ? std::span(copies.all()) : std::span(own, own != nullptr ? 1 : 0);
   if (!told.empty()) {
-    std::vector<uint8_t> bytes = replica::encode(told);
-    bytes.resize(bytes.size() + sizeof(int64_t));
-    store_be(&bytes[bytes.size() - sizeof(int64_t)], log.config().delete_retention_ms);
-    item.answer.unknown_tags.add(wire::kCopyTag, memory().copy(bytes));
+    const replica::CopyNote note{{told.begin(), told.end()}, log.config().delete_retention_ms};
+    item.answer.unknown_tags.add(wire::kCopyTag, memory().copy(note.encode()));
   }
   if (item.of->ask.copy != 0 && partition.reopened.end_offset >= 0 && !partition.is_being_cut) {
     std::array<uint8_t, sizeof(Offset) + sizeof(int32_t)> reopened{};

@@ -153,7 +153,8 @@ void LinkAgent::plan() {
 }
 
 void LinkAgent::note_replaced(std::set<std::string> topics) {
-  if (replaced_ == topics) return;
+  const bool has_asked = source_.catalog() && source_.fault().empty();
+  if (std::exchange(has_asked_, has_asked) == has_asked && replaced_ == topics) return;
   replaced_ = std::move(topics);
   service_.agents->tell_doubts();
 }

@@ -41,6 +41,7 @@ class LinkAgent {
   }
   // The topics here whose place the source has taken. Null during the first attempt to ask it.
   const std::optional<std::set<std::string>>& replaced() const { return replaced_; }
+  bool has_asked() const { return has_asked_; }  // so that replaced() is up to date
 
  private:
   void plan();
@@ -77,6 +78,7 @@ class LinkAgent {
   std::map<std::string, link::Plan::Trims> trims_;
   std::map<std::string, bool> counterparts_;
   std::optional<std::set<std::string>> replaced_;
+  bool has_asked_ = false;
   std::string fault_;              // why it copies nothing at all
   bool is_held_ = false;           // that is because of a hold
   bool speaks_ = false;            // this broker coordinates the link

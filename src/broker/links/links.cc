@@ -87,17 +87,17 @@ void Links::set_replaced(bool is_replaced) {
 
 // A broker that has just started does not know yet whether its topics have failed over meanwhile.
 void Links::tell_doubts() {
-  WriteDoubts now{.is_replaced = is_replaced_};
+  WriteDoubts now{.is_replaced = is_replaced_, .unasked = {}};
   const control::ConfigMap* defaults =
       image_ ? image_->find_config(control::ResourceType::kBroker, "") : nullptr;
   for (const auto& [name, held] : links_) {
     if (!held.agent) continue;
-    if (const auto& replaced = held.agent->replaced()) {
-      now.topics.insert(replaced->begin(), replaced->end());
-    } else if (!held.is_redefined && defaults != nullptr && defaults->contains(link::standby_key(name))) {
-      for (const std::string& topic : split(defaults->at(link::standby_key(name)), ','))
-        now.topics.insert(topic);
-    }
+    const auto& replaced = held.agent->replaced();
+    if (replaced) now.topics.insert(replaced->begin(), replaced->end());
+    if (held.agent->has_asked() || defaults == nullptr || !defaults->contains(link::standby_key(name)))
+      continue;
+    for (const std::string& topic : split(defaults->at(link::standby_key(name)), ','))
+      (replaced || held.is_redefined ? now.unasked : now.topics).insert(topic);
   }
   if (std::exchange(doubts_, now) == now) return;
   for (auto& shard : node_.shards) shard->post([&shard = *shard, now] { shard.links().set_doubts(now); });

@@ -4,6 +4,13 @@
 #include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
+namespace {
+
+bool names_topic(const std::set<std::string, std::less<>>& standby, const std::string& topic) {
+  return standby.contains(topic) || standby.contains(link::kAllStandbyTopics);
+}
+
+}  // namespace
 
 void ShardLinks::set_doubts(const WriteDoubts& doubts) {
   doubts_ = doubts;
@@ -24,8 +31,7 @@ std::optional<WriteBlock> ShardLinks::block_of(const std::string& topic) const {
   if (doubts_.is_replaced)
     return WriteBlock{
         true, "a recovery has replaced this cluster with another one of the same ID; write to that one"};
-  if (!doubts_.topics.contains(topic) && !doubts_.topics.contains(link::kAllStandbyTopics))
-    return std::nullopt;
+  if (!names_topic(doubts_.topics, topic)) return std::nullopt;
   return WriteBlock{
       false, fmt::format("{} may have failed over; the broker is asking the cluster that mirrors it", topic)};
 }
@@ -34,6 +40,7 @@ std::optional<WriteBlock> ShardLinks::block_of(const std::string& topic) const {
 void ShardLinks::note_failback(replica::Partition& partition) const {
   const auto& [topic, index] = partition.name();
   partition.is_blocked = block_of(topic).has_value();
+  partition.may_fail_back = partition.is_blocked || names_topic(doubts_.unasked, topic);
   const link::MirrorTopic* mirror = mirror_of(topic);
   const link::Cut* cut = mirror != nullptr ? failbacks_->cut_of(topic, partition.topic_id()) : nullptr;
   const link::Tail* tail = cut != nullptr ? cut->tail_of(index) : nullptr;

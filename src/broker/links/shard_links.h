@@ -53,6 +53,8 @@ struct SourcesComplete {
 struct WriteDoubts {
   bool is_replaced = false;                        // a recovery has replaced the whole cluster
   std::set<std::string, std::less<>> topics = {};  // they have failed over, or may have
+  // Clients may write to these, but their mirrors cannot be asked. Until the links have started, that is all.
+  std::set<std::string, std::less<>> unasked = {std::string(link::kAllStandbyTopics)};
   bool operator==(const WriteDoubts&) const = default;
 };
 

@@ -181,6 +181,7 @@ void LogCleaner::begin(const CleanerCandidate& candidate) {
         fail(Errc::kNotFound, "this broker no longer has the partition");
     if (auto* partition = shard.find_partition(candidate.topic_id, candidate.name.partition)) {
       options.tombstones_kept_from = partition->tombstones_kept_from();
+      options.waits_for_all_copies = partition->may_fail_back;
       cleaning = partition->log().begin_cleaning(options, partition->high_watermark());
     }
     net::post(node_.control, [this, candidate, cleaning = std::move(cleaning)]() mutable {

@@ -355,7 +355,7 @@ FetchAction GatherSource::on_answer(const Answer& answer) {
 // complete, but that cannot be before its last record was written.
 FetchAction GatherSource::check_tombstones(const Answer& answer) {
   const bool reads_table =
-      known_.is_table || omitted_.complete_at != 0 || !replica::find_copies(answer).empty();
+      known_.is_table || omitted_.complete_at != 0 || !replica::CopyNote::find(answer).copies.empty();
   if (flow_->replay || !reads_table) return {};
   if (omitted_.complete_at == 0 && !witnesses_.empty())
     omitted_.complete_at = std::max<TimestampMs>(witnesses_.back().max_timestamp, 0);

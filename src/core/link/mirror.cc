@@ -186,10 +186,12 @@ void MirrorPartition::on_own_batch(std::optional<std::vector<uint8_t>> batch) {
 
 void MirrorPartition::started() { enter(MirrorState::kMirroring); }
 
+// A log start tells the source that this mirror has records.
 FetchPosition MirrorPartition::position() const {
-  if (is_searching()) return {search_->position(), kNoLeaderEpoch, leader_, -1};
-  if (own_batch_) return {wire::BatchView::parse(*own_batch_)->last_offset(), kNoLeaderEpoch, leader_, -1};
-  return {next(), source_epoch_, leader_, -1};
+  const Offset start = partition_.log().end_offset() > partition_.log().start_offset() ? 0 : -1;
+  if (is_searching()) return {search_->position(), kNoLeaderEpoch, leader_, start};
+  if (own_batch_) return {wire::BatchView::parse(*own_batch_)->last_offset(), kNoLeaderEpoch, leader_, start};
+  return {next(), source_epoch_, leader_, start};
 }
 
 FetchAction MirrorPartition::on_answer(const Answer& answer) {
@@ -352,9 +354,9 @@ FetchAction MirrorPartition::begin_anew(const Answer& answer, std::string why) {
   storage::Log& log = partition_.log();
   log.note_removed_tombstones(shifts().here(answer.high_watermark));  // for mirrors of this mirror
   // Aggregates of this mirror miss the same tombstones.
-  for (const storage::CopyPosition& own : replica::find_copies(answer)) {
+  if (const Offset missed = guard_.missed_below(answer); missed > 0) {
     for (const storage::CopyPosition& reader : std::vector(log.copies().all()))
-      log.note_copy({reader.copy, reader.offset, own.missed_below > 0 ? shifts().here(own.missed_below) : 0});
+      log.note_copy({reader.copy, reader.offset, shifts().here(missed)});
   }
   return {Kind::kTruncate, partition_.log().start_offset(), std::move(why)};
 }

@@ -43,23 +43,26 @@ std::optional<TombstoneNote> TombstoneNote::find(const wire::FetchResponse::Part
       {load_be<int64_t>(at), load_be<int64_t>(at + 8)}, load_be<int64_t>(at + 16), load_be<int64_t>(at + 24)};
 }
 
-std::vector<uint8_t> encode(std::span<const storage::CopyPosition> copies) {
-  std::vector<uint8_t> bytes(copies.size() * kCopyBytes);
-  for (uint8_t* at = bytes.data(); const storage::CopyPosition& one : copies) {
+std::vector<uint8_t> CopyNote::encode() const {
+  std::vector<uint8_t> bytes(copies.size() * kCopyBytes + sizeof delete_retention_ms);
+  uint8_t* at = bytes.data();
+  for (const storage::CopyPosition& one : copies) {
     for (const int64_t number : {one.copy, one.offset, one.missed_below, one.unknown_below})
       store_be(std::exchange(at, at + sizeof number), number);
   }
+  store_be(at, delete_retention_ms);
   return bytes;
 }
 
-std::vector<storage::CopyPosition> find_copies(const wire::FetchResponse::PartitionData& answer) {
-  std::vector<storage::CopyPosition> copies;
-  for (ByteView rest = wire::find_own_tag(answer.unknown_tags, wire::kCopyTag).value_or(ByteView());
-       rest.size() >= kCopyBytes; rest = rest.subspan(kCopyBytes)) {
-    const auto number = [&](size_t index) { return load_be<int64_t>(rest.data() + index * sizeof(int64_t)); };
-    copies.push_back({number(0), number(1), number(2), number(3)});
-  }
-  return copies;
+CopyNote CopyNote::find(const wire::FetchResponse::PartitionData& answer) {
+  CopyNote note;
+  ByteView rest = wire::find_own_tag(answer.unknown_tags, wire::kCopyTag).value_or(ByteView());
+  if (rest.size() % kCopyBytes != sizeof note.delete_retention_ms) return note;
+  const auto number = [&](size_t index) { return load_be<int64_t>(rest.data() + index * sizeof(int64_t)); };
+  for (; rest.size() > kCopyBytes; rest = rest.subspan(kCopyBytes))
+    note.copies.push_back({number(0), number(1), number(2), number(3)});
+  note.delete_retention_ms = number(0);
+  return note;
 }
 
 // Half of the time is left for the length of a pass, and for the difference between the source's clocks.
@@ -82,7 +85,7 @@ std::optional<std::string> CompactionGuard::check(const wire::FetchResponse::Par
   const Removed removed = note ? Removed(note->removed) : std::nullopt;
   if (std::max(log_.start_offset(), answer.log_start_offset) >= log_.end_offset()) {
     first_run_ = {removed, times_.answered_ms};
-    goal_.reset();
+    goal_ = {};
     return std::nullopt;
   }
   // A cleaner stays below the high watermark. So a replica that is in sync never begins anew.
@@ -99,11 +102,22 @@ std::optional<std::string> CompactionGuard::check(const wire::FetchResponse::Par
 
 void CompactionGuard::on_appended(const wire::FetchResponse::PartitionData& answer, Offset next) {
   has_caught_up_ = next >= answer.high_watermark;
-  if (has_caught_up_ || !goal_) goal_ = {answer.high_watermark, times_.asked_ms};
-  if (next < goal_->high_watermark) return;
-  log_.set_complete_at(goal_->asked_ms);
-  goal_.reset();
+  if (has_caught_up_) goal_ = {};
+  goal_.aim_at(answer.high_watermark, times_.asked_ms);
+  if (const auto time = goal_.reach(next)) log_.set_complete_at(time);
   if (has_caught_up_) first_run_.reset();
+}
+
+// The tombstones that the copy lacks were written after its newest record. So if that is young, the source
+// still has them.
+Offset CompactionGuard::missed_below(const wire::FetchResponse::PartitionData& answer) const {
+  const CopyNote told = CopyNote::find(answer);
+  if (!told.copies.empty() && told.copies.front().missed_below > 0) return told.copies.front().missed_below;
+  const TimestampMs newest = log_.max_timestamp_so_far();
+  const bool is_young = newest > 0 && newest <= times_.answered_ms &&
+                        times_.answered_ms - newest < log_.config().delete_retention_ms / 2;
+  if (is_young) return 0;
+  return told.copies.empty() ? answer.high_watermark : told.copies.front().unknown_below;
 }
 
 void CompactionGuard::on_no_news(TimestampMs asked_ms) {

@@ -109,7 +109,7 @@ Status FollowerState::append(const wire::FetchResponse::PartitionData& answer) {
     if (stored) stored = log_.write_staged();
     if (!stored) truncated();  // an empty log may start at a lower offset now
   }
-  for (const storage::CopyPosition& copy : find_copies(answer)) log_.note_copy(copy);
+  for (const storage::CopyPosition& copy : CopyNote::find(answer).copies) log_.note_copy(copy);
   if (note) tombstones_kept_from_ = note->kept_from;
   deleted_until_ = std::max(deleted_until_, replica::deleted_until(answer));
   if (is_behind) log_.note_removed_tombstones(note ? note->removed.below : log_.end_offset());

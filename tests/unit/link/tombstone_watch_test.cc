@@ -17,9 +17,7 @@ class TombstoneWatchTest : public testing::Test {
                   const std::vector<storage::CopyPosition>& told = {}) {
     wire::BatchBuilder builder({.base_offset = first});
     builder.append(0, as_bytes("key"), as_bytes("value"));
-    std::vector<uint8_t> batch = builder.build(), tag = replica::encode(told);
-    tag.resize(tag.size() + sizeof(int64_t));
-    store_be(&tag[tag.size() - sizeof(int64_t)], 5 * kHourMs);
+    std::vector<uint8_t> batch = builder.build(), tag = replica::CopyNote{told, 5 * kHourMs}.encode();
     wire::FetchResponse::PartitionData answer;
     answer.high_watermark = answer.last_stable_offset = 100;
     answer.records = batch;

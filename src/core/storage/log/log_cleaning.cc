@@ -148,7 +148,8 @@ Result<std::unique_ptr<Cleaning>> Log::Impl::begin_cleaning(const CleaningOption
                    *directory);
   LastBatches last_batches;
   producers.for_each([&](int64_t id, const ProducerEntry& entry) { last_batches.add(id, entry); });
-  if (copies.await(found.first_uncleanable, options.now, config.delete_retention_ms)) store_copies();
+  const int64_t retention_ms = options.waits_for_all_copies ? INT64_MAX : config.delete_retention_ms;
+  if (copies.await(found.first_uncleanable, options.now, retention_ms)) store_copies();
   cleaning = std::make_shared<CleaningBond>();
   return std::make_unique<Cleaning>(std::make_unique<Cleaning::State>(
       CleaningPlan{fs, directory, name, config,

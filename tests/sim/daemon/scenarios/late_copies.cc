@@ -188,13 +188,18 @@ void hourly_files_of_a_mirror(Site& site) {
   EXPECT(std::ranges::count(hourly_rows(), 1) == 1);
 }
 
-// Records that the failback cuts have replaced others, and a third cluster has copied them.
-void failback(Site& site) {
+// The first one has the table.
+std::array<Operator, 3> start_three_clusters(Site& site) {
   prepare(site);
   for (const int node : {1, 2, 3}) site.start_alone(node);
-  const Operator first = site.via(1), second = site.via(2), third = site.via(3);
-  create(first);
-  write(first, "kept", 1);
+  create(site.via(1));
+  write(site.via(1), "kept", 1);
+  return {site.via(1), site.via(2), site.via(3)};
+}
+
+// Records that the failback cuts have replaced others, and a third cluster has copied them.
+void failback(Site& site) {
+  const auto [first, second, third] = start_three_clusters(site);
   for (const int node : {2, 3}) {
     site.via(node).tool("link create first --source {} --topic table", site.address(1));
     site.via(node).expect_records("table", {"1"});
@@ -375,12 +380,8 @@ void aggregate_that_comes_too_late(Site& site) {
   centre.wait_until_healthy();
 }
 
-void aggregate_of_a_mirror_that_comes_too_late(Site& site) {
-  prepare(site);
-  for (const int node : {1, 2, 3}) site.start_alone(node);
-  const Operator first = site.via(1), second = site.via(2), third = site.via(3);
-  create(first);
-  write(first, "kept", 1);
+void outrun_mirror_of_an_aggregate(Site& site, const Action& before_it_resumes) {
+  const auto [first, second, third] = start_three_clusters(site);
   write(first, "deleted", 2);
   second.tool("link create first --source {} --topic table", site.address(1));
   third.tool("link create second --source {} --topic table --mode gather", site.address(2));
@@ -388,9 +389,46 @@ void aggregate_of_a_mirror_that_comes_too_late(Site& site) {
   second.tool("link pause first");
   os::sleep(61 * kSecond);
   delete_and_compact(site, 1, [] {});
+  before_it_resumes();
   second.tool("link resume first");
   expect_table(second);
   EVENTUALLY(says(third.attempt("cluster health"), 1, {"may keep deleted keys"}));
+}
+
+void aggregate_of_a_mirror_that_comes_too_late(Site& site) {
+  outrun_mirror_of_an_aggregate(site, [] {});
+}
+
+// Like Apache Kafka, the source does not know whether the mirror has missed anything.
+void aggregate_of_a_mirror_of_a_silent_source(Site& site) {
+  outrun_mirror_of_an_aggregate(site, [&] {
+    site.stop({1});
+    site.files(1).remove("table-0/copied-offsets-checkpoint");
+    site.start_alone(1);
+  });
+}
+
+// The source goes on taking writes, for much longer than it waits for a link.
+void failover_that_the_source_does_not_see(Site& site) {
+  prepare(site);
+  for (const int node : {1, 2}) site.start_alone(node);
+  const Operator first = site.via(1), second = site.via(2);
+  create(first);
+  write(first, "deleted", 2);
+  second.tool("link create first --source {} --topic table", site.address(1));
+  second.expect_records("table", {"2"});
+  first.tool("link create back --source {} --topic table", site.address(2));
+  EVENTUALLY(has(first.tool("config list --broker-defaults"), "standby"));
+  site.cut(1, 2);
+  site.cut(2, 1);
+  second.tool("link failover first");
+  EVENTUALLY(has(first.attempt("link describe back").output, "unreachable"));
+  os::sleep(61 * kSecond);
+  delete_and_compact(site, 1, [] {});
+  os::heal_network();
+  EVENTUALLY(first.attempt("link failback back --dry-run"));
+  first.tool("link failback back");
+  EXPECT(has(first.tool(R"(consume table.saved-1 -o :end -f %k\n)"), "deleted"));
 }
 
 void long_failover(Site& site) {
@@ -418,7 +456,9 @@ const Subject kSubject("late-copies",
                         SCENARIO(restart_while_store_is_down), SCENARIO(left_out_and_moved),
                         SCENARIO(left_out_of_the_archive), SCENARIO(paused_aggregate),
                         SCENARIO(aggregate_that_comes_too_late),
-                        SCENARIO(aggregate_of_a_mirror_that_comes_too_late), SCENARIO(long_failover)});
+                        SCENARIO(aggregate_of_a_mirror_that_comes_too_late), SCENARIO(long_failover),
+                        SCENARIO(aggregate_of_a_mirror_of_a_silent_source),
+                        SCENARIO(failover_that_the_source_does_not_see)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::late_copies
