@@ -37,6 +37,8 @@ class Channel {
   ByteView answer() const;  // without its length; valid until the next call of advance()
   const Greeting& greeting() const { return handshake_.greeting(); }
   bool is_receiving() const { return exchange_ == Exchange::kRequest && received_ > 0; }
+  // Grows while the bytes of a request or response travel. Owners time out only if it does not.
+  uint64_t progress() const { return progress_; }
   bool was_closed() const { return was_closed_; }  // by the peer
   // After an error: whether it occurred while the peer was checking the SASL credentials.
   bool is_authenticating() const {
@@ -72,6 +74,7 @@ class Channel {
   std::unique_ptr<uint8_t[]> incoming_;  // kept as long as responses fill it
   size_t capacity_ = 0;
   size_t received_ = 0;
+  uint64_t progress_ = 0;
 };
 
 }  // namespace tributary::client

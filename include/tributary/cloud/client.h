@@ -19,8 +19,9 @@
 namespace tributary::cloud {
 
 struct TransportOptions {
-  std::string ca_file;                             // PEM; empty: the system's
-  std::chrono::milliseconds call_timeout{60'000};  // for one call with all its repetitions
+  std::string ca_file;  // PEM; empty: the system's
+  // For one call with all its repetitions. It ends no transfer that makes progress.
+  std::chrono::milliseconds call_timeout{60'000};
   // For one attempt: the longest time to connect, and without progress (less than 1 KiB per second).
   std::chrono::milliseconds connect_timeout{5'000};
   std::chrono::milliseconds stall_timeout{10'000};

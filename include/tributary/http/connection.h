@@ -46,6 +46,7 @@ struct ConnectionOptions {
   std::string ca_file = "";                 // empty: the system's
   bool use_proxy = true;                    // the one that the environment names, if any
   const std::atomic<bool>* cancelled = nullptr;
+  bool has_transfers = false;  // a large exchange outlasts its deadline for as long as it makes progress
 };
 
 // Keeps the network connection between requests. One thread at a time.
@@ -67,12 +68,14 @@ class Connection {
   };
 
   void prepare(const Request& request);
-  Result<CURLcode> run(Deadline deadline);
+  Result<CURLcode> run(Deadline deadline, size_t content_bytes);
+  curl_off_t unacknowledged_bytes() const;
   curl_off_t number(CURLINFO what) const;
 
   const ConnectionOptions options_;
   const std::unique_ptr<CURLM, Closer<curl_multi_cleanup>> multi_;
   const std::unique_ptr<CURL, Closer<curl_easy_cleanup>> easy_;
+  curl_socket_t socket_ = CURL_SOCKET_BAD;  // the newest one
 };
 
 // Makes one attempt at a server nearby, without a proxy or redirects. `header` is "Name: value" or empty.

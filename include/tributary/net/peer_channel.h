@@ -1,7 +1,7 @@
 // Sends requests to another node, one at a time. The connection is opened when it is needed, and then kept.
 // If a response does not arrive in time, the connection is closed, because a late response could be mistaken
-// for the next one. That time begins anew with each step of a handshake or login, and grows with the node's
-// delays. One thread: that of the io_context.
+// for the next one. That time begins anew with each step of a handshake or login and whenever bytes travel,
+// and grows with the node's delays. One thread: that of the io_context.
 #pragma once
 #include <boost/asio/ip/tcp.hpp>
 #include <deque>

@@ -33,7 +33,7 @@ class PeerSocket final : public ShardLoop::Watcher, public std::enable_shared_fr
       : thread_(thread), options_(std::move(options)), peer_(peer) {}
 
   // Sends `frame`, which has its length prefix. No other exchange may be in progress. `done` runs once,
-  // later, unless close() is called before.
+  // later, unless close() is called before. The timeout begins anew whenever bytes travel.
   void exchange(const Endpoint& to, std::vector<uint8_t> frame, int64_t timeout_ms, Done done);
   // Like exchange(), without a request. After a success, greeting() is valid during `done`.
   void greet(const Endpoint& to, int64_t timeout_ms, Done done) {
@@ -44,6 +44,12 @@ class PeerSocket final : public ShardLoop::Watcher, public std::enable_shared_fr
   bool is_receiving() const {
     return channel_ && channel_->is_receiving();
   }  // a response has arrived in part
+  // These two are for `done`. The response stays valid as long as the pointer exists, until the next
+  // exchange.
+  std::shared_ptr<const void> keep_answer() const { return channel_; }
+  int64_t arrival_ms() const {
+    return (progressed_ns_ - first_part_ns_) / 1'000'000;
+  }  // from first to last byte
   void close();
   int handle() const { return channel_ ? channel_->descriptor() : -1; }  // -1: there is no connection
 
@@ -52,6 +58,7 @@ class PeerSocket final : public ShardLoop::Watcher, public std::enable_shared_fr
  private:
   using Addresses = std::shared_ptr<struct addrinfo>;
 
+  void watch_progress(std::chrono::milliseconds timeout);
   void resolve();
   void connect_next();
   Status try_connect(const struct addrinfo& address);
@@ -74,6 +81,7 @@ class PeerSocket final : public ShardLoop::Watcher, public std::enable_shared_fr
   uint64_t exchange_ = 0;  // the number of the current one
   Done done_;
   TimerQueue::Handle deadline_;
+  int64_t progressed_ns_ = 0, first_part_ns_ = 0;
   std::vector<uint8_t> outgoing_;  // until there is a connection
 };
 

@@ -170,12 +170,41 @@ Result<archive::UploadRecords> Archiver::read(const Assignment& assignment, arch
                                                 records.error().message));
 }
 
+void Archiver::fit_to_line(archive::UploadTask& task) {
+  const Lock lock(mutex_);
+  task.most_bytes = std::min(task.most_bytes, pace_.object_bytes());
+  if (task.first_read) task.first_read->lower_max_bytes(task.most_bytes);
+}
+
+// Uploads begin in the order of their arrival. A small one never waits.
+Result<std::optional<archive::SegmentObject>> Archiver::send(const Assignment& assignment,
+                                                             const archive::UploadTask& task,
+                                                             const archive::UploadRecords& records) {
+  const size_t bytes = records.batches.size();
+  Lock lock(mutex_);
+  if (!archive::UploadPace::is_small(bytes)) {
+    for (const uint64_t ticket = arrived_++; ticket != admitted_ || !pace_.has_room_for(bytes);)
+      line_changed_.wait(lock);
+    ++admitted_;
+    line_changed_.notify_all();
+  }
+  const size_t load = pace_.begin(bytes);
+  lock.unlock();
+  const int64_t began_ns = node_.clock.monotonic_ns();
+  auto object = archive::upload(store_, assignment.address, task, records, Random::from_system().next(),
+                                node_.clock.wall_ms());
+  lock.lock();
+  object ? pace_.end(bytes, load, (node_.clock.monotonic_ns() - began_ns) / 1'000'000) : pace_.fail(bytes);
+  line_changed_.notify_all();
+  return object;
+}
+
 Status Archiver::upload(const Assignment& assignment, archive::UploadTask& task) {
   const ArchivePlace& place = assignment.place;
+  fit_to_line(task);
   TRIBUTARY_ASSIGN(const archive::UploadRecords records, read(assignment, task));
   TRIBUTARY_TRY(service_.state->keep_manifests(assignment.image, assignment.address, assignment.manifest));
-  TRIBUTARY_ASSIGN(const auto object, archive::upload(store_, assignment.address, task, records,
-                                                      Random::from_system().next(), node_.clock.wall_ms()));
+  TRIBUTARY_ASSIGN(const auto object, send(assignment, task, records));
   if (object) {
     if (assignment.is_hourly)
       service_.hourly_writer->note(place, assignment.address, *object,

@@ -7,7 +7,7 @@
 
 #include "archive/archive_place.h"
 #include "archive/archive_service.h"
-#include "tributary/archive/upload.h"
+#include "tributary/archive/upload_pace.h"
 #include "tributary/base/metrics.h"
 #include "tributary/base/mutex.h"
 #include "tributary/net/io_throttle.h"
@@ -44,6 +44,10 @@ class Archiver {
   Status take_over(const Assignment& assignment, const archive::TakeOverTask& task);
   Status upload(const Assignment& assignment, archive::UploadTask& task);
   Result<archive::UploadRecords> read(const Assignment& assignment, archive::UploadTask& task) const;
+  void fit_to_line(archive::UploadTask& task);
+  Result<std::optional<archive::SegmentObject>> send(const Assignment& assignment,
+                                                     const archive::UploadTask& task,
+                                                     const archive::UploadRecords& records);
   void note_failure(const ArchivePlace& place, const Error& error);
   void retry(size_t most);
 
@@ -57,6 +61,9 @@ class Archiver {
   std::deque<Submitted> ready_ GUARDED_BY(mutex_);
   std::deque<ArchivePlace> failed_ GUARDED_BY(mutex_);
   std::multiset<storage::TopicPartition> stalled_ GUARDED_BY(mutex_);
+  archive::UploadPace pace_ GUARDED_BY(mutex_);
+  uint64_t arrived_ GUARDED_BY(mutex_) = 0, admitted_ GUARDED_BY(mutex_) = 0;  // uploads that are not small
+  ConditionVariable line_changed_;
   int failed_rounds_ GUARDED_BY(mutex_) = 0;
   JobPool::Job serving_, retrying_;
 };

@@ -14,6 +14,8 @@ namespace tributary::client {
 namespace {
 
 constexpr std::string_view kClientId = "tributary-cli";
+constexpr std::chrono::seconds kLongestPauseInResponse{
+    5};  // a response that is arriving outlasts its deadline
 
 // fmt::print() would throw if standard error cannot be written.
 void trace_request(const Address& address, std::string_view request) {
@@ -75,8 +77,12 @@ Result<BrokerConnection> BrokerConnection::open_any(const Address& address, Dead
 
 Status BrokerConnection::advance(Deadline deadline) {
   for (;;) {
-    const auto now = std::chrono::steady_clock::now().time_since_epoch();
-    const auto wait = channel_->advance(std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
+    const auto now = std::chrono::steady_clock::now();
+    const uint64_t before = channel_->progress();
+    const auto wait = channel_->advance(
+        std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count());
+    if (channel_->is_receiving() && channel_->progress() != before)
+      deadline = std::max(deadline, now + kLongestPauseInResponse);
     if (!wait)
       return fail(wait.error().code, fmt::format("{}: {}", address_.to_string(), wait.error().message));
     if (*wait == transport::Wait::kNothing) return {};

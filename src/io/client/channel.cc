@@ -107,6 +107,7 @@ Result<Wait> Channel::transfer() {
     iovec piece{outgoing_.data() + sent_, outgoing_.size() - sent_};
     TRIBUTARY_ASSIGN(const size_t sent, transport_->send({&piece, 1}, false));
     if (sent == 0) return Wait::kWritable;
+    if (sent_ > 0) progress_ += sent;  // the kernel takes the first bytes even if the peer is gone
     sent_ += sent;
   }
   return transport_->has_input() ? receive() : Wait::kReadable;
@@ -122,6 +123,7 @@ Result<Wait> Channel::receive() {
     TRIBUTARY_ASSIGN(const auto got, transport_->receive({&piece, 1}));
     if (!got) return tl::unexpected(closed());
     received_ += *got;
+    progress_ += *got;
   }
 }
 

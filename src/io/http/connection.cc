@@ -1,6 +1,8 @@
 #include "tributary/http/connection.h"
 
 #include <fmt/format.h>
+#include <linux/sockios.h>
+#include <sys/ioctl.h>
 
 #include "tributary/base/assert.h"
 #include "tributary/base/text.h"
@@ -15,6 +17,18 @@ constexpr uint64_t kLargestErrorBody = 64 << 10;
 constexpr long kBufferBytes = 512 << 10;      // a system call for each 16 KiB costs more than the copies
 constexpr uint64_t kMostReserved = 64 << 20;  // a server may announce any length
 constexpr int kSliceMs = 50;                  // how soon a cancelled exchange ends
+constexpr curl_off_t kLeastTransferBytes = 64 << 10;
+
+// A proxy may have taken the last megabytes of an upload long before the store gets them.
+milliseconds time_in_proxies(size_t content_bytes) {
+  constexpr size_t kMostBuffered = 6 << 20, kLeastBytesPerMs = 128;
+  return milliseconds(std::min(content_bytes, kMostBuffered) / kLeastBytesPerMs);
+}
+
+int note_socket(void* place, curl_socket_t socket, curlsocktype) {
+  *static_cast<curl_socket_t*>(place) = socket;
+  return CURL_SOCKOPT_OK;
+}
 
 CURL* new_easy() {
   static const CURLcode initialised = curl_global_init(CURL_GLOBAL_DEFAULT);
@@ -80,11 +94,9 @@ class StallWatch {
  public:
   explicit StallWatch(milliseconds timeout) : timeout_(timeout) {}
 
-  bool is_stalled(curl_off_t bytes, steady_clock::time_point now) {
-    if (now - since_ < timeout_) return false;
-    const bool is_slow = bytes - bytes_ < timeout_.count();
-    restart(bytes, now);
-    return is_slow;
+  bool is_stalled(curl_off_t bytes, steady_clock::time_point now, milliseconds grace) {
+    if (bytes - bytes_ >= timeout_.count()) restart(bytes, now);
+    return now - since_ >= timeout_ + grace;
   }
   void restart(curl_off_t bytes, steady_clock::time_point now) {
     bytes_ = bytes;
@@ -138,6 +150,8 @@ void Connection::prepare(const Request& request) {
   }
   curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
   curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+  curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, &note_socket);
+  curl_easy_setopt(easy, CURLOPT_SOCKOPTDATA, &socket_);
   curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, kBufferBytes);
   curl_easy_setopt(easy, CURLOPT_UPLOAD_BUFFERSIZE, kBufferBytes);
   curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(options_.connect_timeout.count()));
@@ -161,7 +175,7 @@ Result<Answer> Connection::exchange(const Request& request, Deadline deadline) {
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, details.data());
 
   curl_multi_add_handle(multi_.get(), easy);
-  const auto code = run(deadline);
+  const auto code = run(deadline, request.content.size());
   receiver.take_headers();
   curl_multi_remove_handle(multi_.get(), easy);
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, nullptr);
@@ -175,23 +189,33 @@ Result<Answer> Connection::exchange(const Request& request, Deadline deadline) {
 }
 
 // Returns curl's result, or why the exchange was ended early.
-Result<CURLcode> Connection::run(Deadline deadline) {
+Result<CURLcode> Connection::run(Deadline deadline, size_t content_bytes) {
   StallWatch watch(options_.stall_timeout);
   for (int running = 1;;) {
     if (options_.cancelled && *options_.cancelled) return fail(Errc::kCancelled, "cancelled");
     curl_multi_perform(multi_.get(), &running);
     if (running == 0) break;
     const auto now = steady_clock::now();
-    const curl_off_t bytes = number(CURLINFO_SIZE_UPLOAD_T) + number(CURLINFO_SIZE_DOWNLOAD_T);
+    const bool is_upload = std::cmp_greater_equal(content_bytes, kLeastTransferBytes);
+    const curl_off_t sent = number(CURLINFO_SIZE_UPLOAD_T) - (is_upload ? unacknowledged_bytes() : 0);
+    const curl_off_t bytes = sent + number(CURLINFO_SIZE_DOWNLOAD_T);
+    const bool is_transfer = options_.has_transfers && bytes >= kLeastTransferBytes;
+    const bool has_sent_all = is_transfer && std::cmp_equal(sent, content_bytes);
     const bool is_connected = number(CURLINFO_PRETRANSFER_TIME_T) > 0;
     if (!is_connected) watch.restart(bytes, now);
-    if (now >= deadline) return fail(Errc::kIo, "timed out waiting for a response");
-    if (watch.is_stalled(bytes, now))
+    if (now >= deadline && !is_transfer) return fail(Errc::kIo, "timed out waiting for a response");
+    if (watch.is_stalled(bytes, now, has_sent_all ? time_in_proxies(content_bytes) : milliseconds()))
       return fail(Errc::kIo, fmt::format("no progress for {} ms", options_.stall_timeout.count()));
     curl_multi_poll(multi_.get(), nullptr, 0, kSliceMs, nullptr);
   }
   int left = 0;
   return curl_multi_info_read(multi_.get(), &left)->data.result;
+}
+
+// The kernel takes megabytes at once, which a slow line needs many seconds for.
+curl_off_t Connection::unacknowledged_bytes() const {
+  int bytes = 0;
+  return ::ioctl(socket_, SIOCOUTQ, &bytes) == 0 ? bytes : 0;
 }
 
 curl_off_t Connection::number(CURLINFO what) const {

@@ -149,6 +149,7 @@ void PeerChannel::send() {
 
 void PeerChannel::advance(Next then) {
   const auto channel = channel_;  // it has the response, and `then` may close it
+  const uint64_t before = channel->progress();
   const auto wait = channel->advance(steady_ms());
   if (!wait) {
     was_refused_ = false;
@@ -157,7 +158,7 @@ void PeerChannel::advance(Next then) {
     return fail_call(wait.error().message);
   }
   // To give up a slow login would only make the peer compute it again.
-  if (!connected_to_) set_deadline();
+  if (!connected_to_ || (*wait != transport::Wait::kNothing && channel->progress() != before)) set_deadline();
   if (*wait == transport::Wait::kNothing) return then(channel->answer());
   socket_.async_wait(
       *wait == transport::Wait::kReadable ? asio::socket_base::wait_read : asio::socket_base::wait_write,

@@ -26,16 +26,23 @@ void PeerSocket::exchange(const Endpoint& to, std::vector<uint8_t> frame, int64_
   ++exchange_;
   done_ = std::move(done);
   outgoing_ = std::move(frame);
-  deadline_ = thread_.timers().after(std::chrono::milliseconds(timeout_ms), [this] {
-    finish(fail(Errc::kIo, fmt::format("no response from {} in time",
-                                       join_address(connected_to_->host, connected_to_->port))));
-  });
+  progressed_ns_ = thread_.now_ns();
+  watch_progress(std::chrono::milliseconds(timeout_ms));
   if (channel_ && connected_to_ == to && !outgoing_.empty()) return send();
   drop_connection();
   connected_to_ = to;
   const Status allowed = options_.security.check_address ? options_.security.check_address(to) : Status{};
   if (allowed) return resolve();
   deadline_ = thread_.timers().after({}, [this, why = allowed.error()] { finish(tl::unexpected(why)); });
+}
+
+void PeerSocket::watch_progress(std::chrono::milliseconds timeout) {
+  const auto left = timeout - std::chrono::nanoseconds(thread_.now_ns() - progressed_ns_);
+  deadline_ = thread_.timers().after(left, [this, timeout, seen_ns = progressed_ns_] {
+    if (progressed_ns_ != seen_ns) return watch_progress(timeout);
+    finish(fail(Errc::kIo, fmt::format("no response from {} in time",
+                                       join_address(connected_to_->host, connected_to_->port))));
+  });
 }
 
 void PeerSocket::resolve() {
@@ -124,7 +131,11 @@ void PeerSocket::send() {
 
 void PeerSocket::advance() {
   const auto channel = channel_;  // it has the response, and `done` may close it
-  auto wait = channel->advance(thread_.now_ns() / 1'000'000);
+  const int64_t now_ns = thread_.now_ns();
+  const uint64_t before = channel->progress();
+  if (!channel->is_receiving()) first_part_ns_ = now_ns;
+  auto wait = channel->advance(now_ns / 1'000'000);
+  if (channel->progress() != before) progressed_ns_ = now_ns;
   if (!wait) return finish(tl::unexpected(std::move(wait.error())));
   want(*wait == transport::Wait::kWritable ? EPOLLOUT : EPOLLIN);
   if (*wait == transport::Wait::kNothing) finish(channel->answer());

@@ -35,7 +35,8 @@ Sender::Sender(Api& api, const TransportOptions& options)
       connections_({.connect_timeout = options.connect_timeout,
                     .stall_timeout = options.stall_timeout,
                     .ca_file = options.ca_file,
-                    .cancelled = options.cancelled}) {}
+                    .cancelled = options.cancelled,
+                    .has_transfers = true}) {}
 
 Error Sender::named(const Call& call, const Error& error) const {
   const std::string& key = call.verb == Verb::kList ? call.listing.prefix : call.key;

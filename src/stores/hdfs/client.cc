@@ -80,7 +80,9 @@ Status Client::Impl::write(const std::string& path, ByteView content, http::Dead
       TRIBUTARY_TRY(cluster.ask({"DELETE", left_over, {{"op", "DELETE"}}}, deadline));
     return {};
   }
+  const auto time_left = deadline - std::chrono::steady_clock::now();
   TRIBUTARY_TRY(create(shared, content, deadline));
+  deadline = std::chrono::steady_clock::now() + time_left;  // a slow line may have taken much longer
   TRIBUTARY_TRY(rename(shared, own, deadline));
   TRIBUTARY_ASSIGN(const auto written, length_of(own, deadline));
   if (written != content.size()) return fail(Errc::kIo, "another client is writing the same file");

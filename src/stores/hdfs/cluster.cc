@@ -54,7 +54,8 @@ Cluster::Cluster(ClientOptions options)
       connections_({.connect_timeout = options_.connect_timeout,
                     .stall_timeout = options_.stall_timeout,
                     .ca_file = options_.ca_file,
-                    .cancelled = options_.cancelled}) {}
+                    .cancelled = options_.cancelled,
+                    .has_transfers = true}) {}
 
 Result<http::Request> Cluster::request_for(const Operation& operation) const {
   http::Parameters parameters = operation.parameters;

@@ -118,6 +118,15 @@ void cut_sites(const Scene& at) {
   heal();
 }
 
+void narrow_lines(const Scene& at) {
+  const uint64_t rate = at.dice.pick<uint64_t>({4'000, 30'000, 250'000});
+  say("the lines from the region to the centre carry {} bytes a second", rate);
+  for (const Node* from : at.day.region.nodes)
+    for (const Node* to : at.day.centre->nodes) os::narrow(from->machine, to->machine, rate);
+  os::sleep(at.dice.pick({10 * kSecond, 60 * kSecond}));
+  heal();
+}
+
 }  // namespace
 
 std::vector<Fault> faults_of_networks() {
@@ -127,6 +136,7 @@ std::vector<Fault> faults_of_networks() {
           {"cut-clients", cut_clients},
           {"reset-connections", reset_connections},
           {"slow-network", slow_network},
+          {"narrow-lines", narrow_lines, [](const Plan& plan) { return plan.features.has_links(); }},
           {"cut-sites", cut_sites, [](const Plan& plan) { return plan.features.has_links(); }}};
 }
 

@@ -1,6 +1,7 @@
 #include "network.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace tributary::sim::os {
@@ -10,6 +11,7 @@ constexpr uint32_t kFirstAddress = 0x0a000001;
 
 std::vector<Machine*> machines;
 std::set<std::pair<uint32_t, uint32_t>> cuts;
+std::map<std::pair<uint32_t, uint32_t>, Line> lines;
 
 }  // namespace
 
@@ -41,6 +43,23 @@ void cut(const Machine& from, const Machine& to) { cuts.emplace(from.address, to
 
 void heal(const Machine& from, const Machine& to) { cuts.erase({from.address, to.address}); }
 
-void heal_network() { cuts.clear(); }
+void heal_network() {
+  cuts.clear();
+  lines.clear();
+}
+
+Nanos Line::carry(size_t bytes) {
+  busy_until_ = std::max(busy_until_, now()) + static_cast<Nanos>(bytes * kSecond / bytes_per_second_);
+  return busy_until_;
+}
+
+void narrow(const Machine& from, const Machine& to, uint64_t bytes_per_second) {
+  lines.insert_or_assign({from.address, to.address}, Line(bytes_per_second));
+}
+
+Line* line_between(const Machine& from, const Machine& to) {
+  const auto found = lines.find({from.address, to.address});
+  return found == lines.end() ? nullptr : &found->second;
+}
 
 }  // namespace tributary::sim::os

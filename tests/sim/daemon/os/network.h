@@ -19,4 +19,19 @@ void cut(const Machine& from, const Machine& to);
 void heal(const Machine& from, const Machine& to);
 void heal_network();
 
+// A narrow line carries so many bytes a second, for all its connections together.
+class Line {
+ public:
+  explicit Line(uint64_t bytes_per_second) : bytes_per_second_(bytes_per_second) {}
+  static constexpr size_t kPacketBytes = 8 << 10;
+  Nanos carry(size_t bytes);  // returns when they have passed
+
+ private:
+  uint64_t bytes_per_second_;
+  Nanos busy_until_ = 0;
+};
+void narrow(const Machine& from, const Machine& to,
+            uint64_t bytes_per_second);                      // until the network is healed
+Line* line_between(const Machine& from, const Machine& to);  // null: it has no limit
+
 }  // namespace tributary::sim::os

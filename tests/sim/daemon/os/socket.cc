@@ -169,12 +169,27 @@ void Socket::transmit() {
   if (is_transmitting_) later(unsent_.front().due, &Socket::transmit);
 }
 
+// For the first segment. On a narrow line, the connections take turns with a packet each.
+bool Socket::has_arrived() {
+  Segment& first = unsent_.front();
+  Line* line = line_between(machine_, peer_->machine_);
+  if (first.due > now() || first.is_on_line || line == nullptr) return first.due <= now();
+  if (first.bytes.size() > Line::kPacketBytes) {
+    Segment packet{first.bytes.substr(0, Line::kPacketBytes)};
+    first.bytes.erase(0, Line::kPacketBytes);
+    unsent_.push_front(std::move(packet));
+  }
+  unsent_.front().is_on_line = true;
+  unsent_.front().due = line->carry(unsent_.front().bytes.size());
+  return false;
+}
+
 // Returns false if the other kernel answers with a reset.
 bool Socket::deliver_due() {
   Socket& peer = *peer_;
   if (peer.state_ == State::kDead) return false;
   const bool was_full = unsent_bytes_ >= buffer_bytes_;
-  for (; !unsent_.empty() && unsent_.front().due <= now() && peer.received_.size() < peer.buffer_bytes_;
+  for (; !unsent_.empty() && peer.received_.size() < peer.buffer_bytes_ && has_arrived();
        unsent_.pop_front()) {
     const Segment& segment = unsent_.front();
     if (peer.is_closed_ && !segment.bytes.empty()) {

@@ -40,6 +40,7 @@ class Socket final : public Resource, public std::enable_shared_from_this<Socket
     std::string bytes;  // none: the end of the stream, or a probe
     bool is_end = false;
     Nanos due = 0;
+    bool is_on_line = false;
   };
 
   void later(Nanos time, void (Socket::*action)());
@@ -48,6 +49,7 @@ class Socket final : public Resource, public std::enable_shared_from_this<Socket
   void probe();
   void send(Segment segment);
   void transmit();
+  bool has_arrived();
   bool deliver_due();
   void repeat_later(void (Socket::*action)(), Nanos first_pause, Nanos usual_timeout);
   void reset_peer();

@@ -15,6 +15,11 @@ Status pass_gate(std::string_view method, const std::string& key) {
   return gate(method, key);
 }
 
+void carry(size_t bytes) {
+  for (size_t done = 0; done < bytes && bucket().line; done += os::Line::kPacketBytes)
+    os::sleep(bucket().line->carry(std::min(bytes - done, os::Line::kPacketBytes)) - os::now());
+}
+
 class BucketClient final : public archive::ObjectStore {
  public:
   explicit BucketClient(const std::atomic<bool>& cancelled, std::string prefix = "")
@@ -26,6 +31,7 @@ class BucketClient final : public archive::ObjectStore {
   Status put(const std::string& name, ByteView content) override {
     const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("PUT", key));
+    carry(content.size());
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       if (!bucket().objects.put(key, bytes)) found("overwritten", "the object {} gets other bytes", key);
       return Status();
@@ -34,6 +40,7 @@ class BucketClient final : public archive::ObjectStore {
   Status put_new(const std::string& name, ByteView content) override {
     const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("PUT", key));
+    carry(content.size());
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       return bucket().objects.put_new(key, bytes);
     });
@@ -41,6 +48,7 @@ class BucketClient final : public archive::ObjectStore {
   Status replace(const std::string& name, ByteView content) override {
     const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("PUT", key));
+    carry(content.size());
     return change([key, bytes = std::vector(content.begin(), content.end())] {
       return bucket().objects.replace(key, bytes);
     });
@@ -53,7 +61,9 @@ class BucketClient final : public archive::ObjectStore {
   Result<std::vector<uint8_t>> get(const std::string& name, uint64_t position, uint64_t size) override {
     const std::string key = prefix_ + name;
     TRIBUTARY_TRY(pass_gate("GET", key));
-    return ask([&] { return bucket().objects.get(key, position, size); });
+    auto content = ask([&] { return bucket().objects.get(key, position, size); });
+    if (content) carry(content->size());
+    return content;
   }
   Result<archive::Listing> list(const archive::ListRequest& request) override {
     const archive::ListRequest whole{prefix_ + request.prefix,

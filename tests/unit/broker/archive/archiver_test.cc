@@ -215,7 +215,7 @@ TEST_P(ArchiverTest, LargeFlow_IsStoredInLargeObjectsWithoutWaiting) {
   for (int i = 0; i < 18; ++i)
     ASSERT_EQ(produce(client, topic, {.value_size = 1'000'000}).error, ErrorCode::kNone);
   EXPECT_TRUE(eventually([&] { return archived("t") > 10; }));
-  EXPECT_EQ(stored("t").size(), 2u);
+  EXPECT_LE(stored("t").size(), 4u);  // the first ones are smaller, because they measure the line
 }
 
 TEST_P(ArchiverTest, DeletedTopic_KeepsItsObjects) {
