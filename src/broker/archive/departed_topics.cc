@@ -1,6 +1,7 @@
 #include "archive/departed_topics.h"
 
 #include "archive/archive_retention.h"
+#include "archive/hour_marker.h"
 #include "archive/shard_archive.h"
 #include "shard/ask_shard.h"
 #include "tributary/archive/expiry.h"
@@ -42,6 +43,8 @@ void DepartedTopics::run() {
   const control::ImagePtr image = current_image();
   if (!is_archive_keeper(service_, *image)) {
     handled_ = nullptr;
+    to_check_.reset();
+    with_open_files_.clear();
     purged_.clear();
     mark_problem_.clear();
     purge_problem_.clear();
@@ -55,37 +58,83 @@ void DepartedTopics::run() {
                               done.error().message));
     job_.run_after(kDepartureRetry);
   };
-  const Status marked = handled_ ? mark_newly_deleted(*image) : mark_all_deleted();
-  if (marked) handled_ = image;
-  report(mark_problem_, "mark deleted topics", marked);
+  report(mark_problem_, "mark deleted topics", check_topics());
   report(purge_problem_, "apply remote.log.delete.on.disable", purge_untiered(*image));
 }
 
 // ---- deleted topics
 
-// Leaves out the names that a topic has now. The archive itself shows that their earlier topics were
-// replaced.
-Status DepartedTopics::mark_all_deleted() {
-  archive::ObjectStore& store = *service_.store;
-  TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, node_.cluster_id + "/"));
-  const control::ImagePtr image = current_image();  // newer than the listing
-  for (const std::string& name : names) {
-    if (image->find_topic(name)) continue;
-    TRIBUTARY_ASSIGN(const auto ids,
-                     archive::list_names(store, fmt::format("{}/{}/", node_.cluster_id, name)));
-    for (const std::string& text : ids)
-      if (const auto id = Uuid::parse(text)) TRIBUTARY_TRY(mark_deleted({name, *id}));
+Status DepartedTopics::check_topics() {
+  if (!to_check_) {
+    TRIBUTARY_ASSIGN(to_check_, archive::read_topics_to_check(*service_.store, node_.cluster_id));
+    to_check_->is_stored |= to_check_->names.empty();
   }
+  auto& [names, is_stored] = *to_check_;
+  const control::ImagePtr image = add_current_topics();  // newer than the list
+  if (handled_) TRIBUTARY_TRY(mark_unlisted(*image));
+  for (auto at = names.begin(); at != names.end();) {
+    TRIBUTARY_ASSIGN(const bool is_settled, settle({at->second, at->first}, *image));
+    at = is_settled ? names.erase(at) : std::next(at);
+    is_stored &= !is_settled;
+  }
+  handled_ = image;
+  if (!with_open_files_.empty()) job_.run_after(kDepartureRetry);
+  if (is_stored) return {};
+  TRIBUTARY_TRY(
+      archive::write_topics_to_check(*service_.store, node_.cluster_id, names, node_.clock.wall_ms()));
+  is_stored = true;
   return {};
 }
 
-Status DepartedTopics::mark_newly_deleted(const control::Image& image) {
+control::ImagePtr DepartedTopics::add_current_topics() {
+  return ask_shard(*node_.shards[0], [this](Shard& shard) {
+    const auto add = [&](const control::TopicPtr& topic) {
+      if (to_check_->names.contains(topic->id)) return;
+      const control::ConfigMap* own = shard.image()->find_config(control::ResourceType::kTopic, topic->name);
+      if (!shard.archive().is_backed_up(topic->name) && !is_set(own, "remote.storage.enable")) return;
+      to_check_->names.emplace(topic->id, topic->name);
+      to_check_->is_stored = false;
+    };
+    shard.image()->for_each_topic(add);
+    return shard.image();
+  });
+}
+
+// Another broker may have other settings, and may have archived such a topic.
+Status DepartedTopics::mark_unlisted(const control::Image& image) {
   std::vector<Topic> deleted;
   handled_->for_each_topic([&](const control::TopicPtr& topic) {
-    if (!image.find_topic(topic->id)) deleted.emplace_back(topic->name, topic->id);
+    if (!image.find_topic(topic->id) && !to_check_->names.contains(topic->id))
+      deleted.emplace_back(topic->name, topic->id);
   });
   for (const Topic& topic : deleted) TRIBUTARY_TRY(mark_deleted(topic));
   return {};
+}
+
+// Returns true if the topic is deleted, and nothing is left to do for it. One that a recovery has replaced
+// gets no mark, because the archive may not have its successor yet.
+Result<bool> DepartedTopics::settle(const Topic& topic, const control::Image& image) {
+  const std::string& name = topic.first;
+  const Uuid& id = topic.second;
+  if (image.find_topic(id)) return false;
+  const bool is_recent = handled_ && handled_->find_topic(id);
+  const bool is_hourly =
+      ask_shard(*node_.shards[0], [&](Shard& shard) { return shard.archive().is_hourly(name); });
+  if (with_open_files_.contains(id)) {
+    if (service_.hour_marker->is_completing(id) || !is_hourly) return false;
+  } else if (is_recent || !image.find_topic(name)) {
+    TRIBUTARY_TRY(mark_deleted(topic));
+  }
+  const archive::HourlyTopic hourly{node_.cluster_id, name, id};
+  TRIBUTARY_ASSIGN(const archive::HourlyTopicFolder folder, archive::read_folder(*service_.store, hourly));
+  const bool has_files = folder.is_hourly() || (is_recent && is_hourly);  // the last uploads may come later
+  if (!has_files || folder.is_closed) {
+    with_open_files_.erase(id);
+    return true;
+  }
+  with_open_files_.insert(id);
+  service_.hour_marker->note_deleted(hourly);
+  return false;
 }
 
 Status DepartedTopics::mark_deleted(const Topic& topic) {

@@ -47,10 +47,7 @@ HourMarker::HourMarker(ArchiveService& service)
       survey_job_(service.pool, [this] { survey(); }),
       task_job_(service.pool, [this] { run_task(); }, kMarkerThreads) {}
 
-void HourMarker::start() {
-  survey_job_.run_now();
-  deleted_.start();
-}
+void HourMarker::start() { survey_job_.run_now(); }
 
 void HourMarker::stop() {
   survey_.stop();

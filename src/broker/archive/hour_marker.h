@@ -19,6 +19,7 @@ class HourMarker {
   // These may be called by any thread.
   void wake() { survey_job_.run_now(); }  // this broker leads another first partition
   void note_deleted(const archive::HourlyTopic& topic) { deleted_.add(topic); }
+  bool is_completing(const Uuid& deleted) { return deleted_.has(deleted); }
 
  private:
   struct Topic {

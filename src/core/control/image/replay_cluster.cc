@@ -116,7 +116,9 @@ Status ImageBuilder::Handlers::keep(ImageBuilder& builder, const RecordFrame& fr
 void ImageBuilder::put_config(const ConfigResource& resource, std::string_view name,
                               std::optional<std::string_view> value) {
   const auto* found = state_.configs_.find(resource);
-  auto map = found ? std::make_shared<ConfigMap>(**found) : std::make_shared<ConfigMap>();
+  std::shared_ptr<ConfigMap>& map = open_configs_[resource];
+  if (!found || *found != map)
+    map = found ? std::make_shared<ConfigMap>(**found) : std::make_shared<ConfigMap>();
   if (value) {
     map->insert_or_assign(std::string(name), std::string(*value));
   } else if (const auto at = map->find(name); at != map->end()) {
@@ -125,7 +127,7 @@ void ImageBuilder::put_config(const ConfigResource& resource, std::string_view n
   if (map->empty()) {
     state_.configs_.erase(resource);
   } else {
-    state_.configs_.set(resource, std::move(map));
+    state_.configs_.set(resource, map);
   }
 }
 

@@ -220,12 +220,44 @@ void write_once_bucket(Site& site) {
   says(site.via(2).attempt("archive verify orders --cluster={}", cluster), 1, {"offsets 100 to 199"});
 }
 
+void start_ignores_history(Site& site) {
+  use_hourly_files(site, "old.*");
+  site.start_alone();
+  for (const char* topic : {"old1", "old2", "old3"}) create_filled(site, topic, 1);
+  site.tool("topic delete old1 old2");
+  WITHIN(5 * kMinute, !has(object_at(keys_with({"/check-topics"}).at(0)), "old1"));
+  WITHIN(5 * kMinute, !has(object_at(keys_with({"/check-topics"}).at(0)), "old2"));
+  site.stop({1});
+  bucket().gate = [](std::string_view, const std::string& key) {
+    EXPECT(!has(key, "/old1/") && !has(key, "/old2/"));
+    return Status();
+  };
+  site.start({1});
+  os::sleep(2 * kMinute);
+}
+
+// No broker keeps the log of a topic that is no longer archived.
+void mark_outlasts_a_crash(Site& site) {
+  use_bucket(site, "orders");
+  site.start_alone();
+  create_filled(site, "orders", 1);
+  site.tool("config set --broker-defaults tributary.archive.topics=other");
+  restart(site);
+  overload();
+  site.tool("topic delete orders");
+  site.kill({1});
+  admit_all();
+  site.start({1});
+  EVENTUALLY(keys_with({"/orders/", "/gone-"}).size() == 1);
+}
+
 const Subject kSubject("archive-deletions",
                        {SCENARIO(retention_waits), SCENARIO(trim_waits), SCENARIO(full_disk_overrides),
                         SCENARIO(deleted_topic_outlasts_restarts), SCENARIO(follower_finishes_deleted_topic),
                         SCENARIO(topic_deleted_while_its_broker_is_down),
                         SCENARIO(compacted_topic_is_uploaded_afresh), SCENARIO(tiered_objects_go),
-                        SCENARIO(write_once_bucket)});
+                        SCENARIO(write_once_bucket), SCENARIO(start_ignores_history),
+                        SCENARIO(mark_outlasts_a_crash)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_deletions
