@@ -34,7 +34,7 @@ include(TributaryBuildVersion)
 # the room itself may include them all.
 tributary_room(base LINKS tl_expected isal fmt::fmt re2 cctz curl)
 tributary_room(crypto COLD LINKS tributary_base crypto)
-tributary_room(wire ALONE refusal LINKS tributary_base lz4 zstd snappy z)
+tributary_room(wire ALONE refusal LINKS tributary_base isal lz4 zstd snappy z)
 tributary_room(security LINKS tributary_wire)
 tributary_room(config COLD ALONE daemon_arguments marathon settings_.* units LINKS tributary_security cctz yaml-cpp nlohmann_json::nlohmann_json)
 

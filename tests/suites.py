@@ -144,6 +144,7 @@ GROUPS = {
         script("system/brokers/grow", 500),
         script("system/brokers/data-directories", 300, needs="namespaces"),
         script("system/brokers/many-topics", 400),
+        script("system/brokers/decompression", 600),
         script("system/brokers/dns-seeds", 300, needs="namespaces"),
         script("interop/kafka/broken-disk", 700, needs="java"),
         Suite("year-self-test", 300, "tests/system/year/run --self-test", "java year namespaces"),

@@ -190,9 +190,14 @@ constexpr Setting kRows[] = {
     {.name = "max.cached.offsets.per.partition", .type = kInt, .default_value = "20000", .allowed = "[1,]",
      .own = true, .listed = false,
      .doc = "Maximum number of offsets of empty groups that are kept in memory, per partition of __consumer_offsets."},
-    {.name = "max.decompressed.batch.bytes", .type = kLong, .unit = kBytes, .default_value = "536870912",
+    {.name = "max.decompressed.batch.bytes", .type = kLong, .unit = kBytes, .default_value = "104857600",
      .allowed = "[1048576,]", .own = true, .listed = false,
-     .doc = "Maximum size of a batch after decompression."},
+     .doc = "Maximum size of a producer's batch after decompression. Batches that are already stored, or that a link "
+            "copies, may have 512 MiB if that is more."},
+    {.name = "max.decompressed.total.bytes", .type = kLong, .unit = kBytes, .default_value = "268435456",
+     .allowed = "[1048576,]", .own = true, .listed = false,
+     .doc = "Memory for all work on batches that have more than 4 MiB after decompression. Such work waits for this "
+            "memory. A batch that needs more is processed alone."},
     {.name = "max.producers.per.partition", .type = kInt, .default_value = "100000", .allowed = "[1,]",
      .own = true, .listed = false,
      .doc = "Maximum number of producers whose state a partition keeps. Beyond this limit, the producer that has "

@@ -1,21 +1,12 @@
 #include <zlib.h>
 
 #include "codecs.h"
+#include "gzip_blocks.h"
 #include "tributary/base/assert.h"
 #include "tributary/wire/compression.h"
 
 namespace tributary::wire {
 namespace {
-
-constexpr int kGzipFormat = MAX_WBITS + 16;
-
-struct Inflater {
-  Inflater() { TRIBUTARY_ASSERT(inflateInit2(&stream, kGzipFormat) == Z_OK); }
-  ~Inflater() { inflateEnd(&stream); }
-  Inflater(const Inflater&) = delete;
-  Inflater& operator=(const Inflater&) = delete;
-  z_stream stream{};
-};
 
 struct Deflater {
   explicit Deflater(int level) {
@@ -50,25 +41,20 @@ Status gzip_compress(ByteView in, std::vector<uint8_t>& out, int level) {
   return {};
 }
 
-Status gzip_decompress(ByteView in, InflateSink& sink) {
-  Inflater inflater;
-  z_stream& stream = inflater.stream;
-  stream.next_in = input(in);
-  stream.avail_in = static_cast<uInt>(in.size());
-  for (;;) {
-    const MutableBytes room = sink.room();
-    if (room.empty()) return {};
-    stream.next_out = room.data();
-    stream.avail_out = static_cast<uInt>(room.size());
-    const int result = inflate(&stream, Z_NO_FLUSH);
-    sink.filled(room.size() - stream.avail_out);
-    if (result == Z_STREAM_END) {
-      if (stream.avail_in == 0) return {};
-      inflateReset(&stream);  // another member follows
-    } else if (result != Z_OK) {
-      return malformed("gzip");
-    }
-  }
+Result<size_t> gzip_decompress(ByteView in, MutableBytes out) {
+  out = out.first(std::min<size_t>(out.size(), UINT32_MAX));
+  if (auto size = inflate_ordinary_gzip(in, out)) return *std::move(size);
+  uint8_t nowhere = 0;
+  z_stream& stream = inflater(kGzipFormat, in);
+  stream.next_out = out.empty() ? &nowhere : out.data();
+  stream.avail_out = static_cast<uInt>(out.size());
+  do {  // for each member
+    inflateReset(&stream);
+    const int result = inflate(&stream, Z_FINISH);
+    if (result == Z_BUF_ERROR && stream.avail_out == 0) return does_not_fit();
+    if (result != Z_STREAM_END) return malformed("gzip");
+  } while (stream.avail_in > 0);
+  return out.size() - stream.avail_out;
 }
 
 }  // namespace tributary::wire

@@ -45,22 +45,15 @@ Status lz4_compress(ByteView in, std::vector<uint8_t>& out, int level) {
   return {};
 }
 
-Status lz4_decompress(ByteView in, InflateSink& sink) {
+Result<size_t> lz4_decompress(ByteView in, MutableBytes out) {
   // Linked blocks are refused, as Kafka does, because its clients could not read them.
   if (in.size() < kSmallestFrame || (in[4] & kBlocksIndependent) == 0) return malformed("lz4");
-  LZ4F_dctx* context = thread_context();
-  for (;;) {
-    const MutableBytes room = sink.room();
-    if (room.empty()) return {};
-    size_t filled = room.size();
-    size_t consumed = in.size();
-    const size_t hint = LZ4F_decompress(context, room.data(), &filled, in.data(), &consumed, nullptr);
-    if (LZ4F_isError(hint)) return malformed("lz4");
-    sink.filled(filled);
-    in = in.subspan(consumed);
-    if (hint == 0) return in.empty() ? Status{} : malformed("lz4");
-    if (filled == 0 && consumed == 0) return malformed("lz4");  // it ends too soon
-  }
+  size_t filled = out.size(), consumed = in.size();
+  const size_t missing =
+      LZ4F_decompress(thread_context(), out.data(), &filled, in.data(), &consumed, nullptr);
+  if (!LZ4F_isError(missing) && missing > 0 && filled == out.size()) return does_not_fit();
+  if (missing != 0 || consumed < in.size()) return malformed("lz4");
+  return filled;
 }
 
 }  // namespace tributary::wire

@@ -24,16 +24,14 @@ bool is_framed(ByteView in) {
 const char* chars(const uint8_t* bytes) { return reinterpret_cast<const char*>(bytes); }
 char* chars(uint8_t* bytes) { return reinterpret_cast<char*>(bytes); }
 
-Status decompress_block(ByteView in, InflateSink& sink) {
+Result<size_t> decompress_block(ByteView in, MutableBytes to) {
   size_t size = 0;
   if (snappy_uncompressed_length(chars(in.data()), in.size(), &size) != SNAPPY_OK) return malformed("snappy");
   if (size / kMostExpansion > in.size()) return malformed("snappy");
-  const MutableBytes to = sink.exactly(size);
-  if (to.size() != size) return fail(Errc::kTooLarge, "decompressed data exceeds the limit");
+  if (size > to.size()) return does_not_fit();
   if (snappy_uncompress(chars(in.data()), in.size(), chars(to.data()), &size) != SNAPPY_OK)
     return malformed("snappy");
-  sink.filled(size);
-  return {};
+  return size;
 }
 
 void compress_block(ByteView in, std::vector<uint8_t>& out) {
@@ -58,8 +56,9 @@ Status snappy_compress_blocks(ByteView in, std::vector<uint8_t>& out) {
   return {};
 }
 
-Status snappy_decompress_any(ByteView in, InflateSink& sink) {
-  if (!is_framed(in)) return decompress_block(in, sink);
+Result<size_t> snappy_decompress_any(ByteView in, MutableBytes out) {
+  if (!is_framed(in)) return decompress_block(in, out);
+  size_t filled = 0;
   while (!in.empty()) {
     if (is_framed(in)) {  // at the front, and again where streams were concatenated
       in = in.subspan(kFrameHeader);
@@ -69,10 +68,11 @@ Status snappy_decompress_any(ByteView in, InflateSink& sink) {
     const size_t size = load_be<uint32_t>(in.data());
     in = in.subspan(sizeof(int32_t));
     if (size > in.size()) return malformed("snappy");
-    TRIBUTARY_TRY(decompress_block(in.first(size), sink));
+    TRIBUTARY_ASSIGN(const size_t more, decompress_block(in.first(size), out.subspan(filled)));
+    filled += more;
     in = in.subspan(size);
   }
-  return {};
+  return filled;
 }
 
 }  // namespace tributary::wire

@@ -1,4 +1,5 @@
 #include <zstd.h>
+#include <zstd_errors.h>
 
 #include <memory>
 
@@ -23,7 +24,6 @@ ZSTD_CCtx* compress_context() {
 ZSTD_DCtx* decompress_context() {
   static thread_local const std::unique_ptr<ZSTD_DCtx, FreeZstdContext> context(ZSTD_createDCtx());
   TRIBUTARY_ASSERT(context != nullptr);
-  ZSTD_DCtx_reset(context.get(), ZSTD_reset_session_only);
   return context.get();
 }
 
@@ -40,21 +40,11 @@ Status zstd_compress(ByteView in, std::vector<uint8_t>& out, int level) {
   return {};
 }
 
-Status zstd_decompress(ByteView in, InflateSink& sink) {
-  ZSTD_DCtx* context = decompress_context();
-  ZSTD_inBuffer from{in.data(), in.size(), 0};
-  size_t pending = 1;  // 0 at the end of a frame; several may follow each other
-  while (pending != 0 || from.pos < from.size) {
-    const MutableBytes room = sink.room();
-    if (room.empty()) return {};
-    ZSTD_outBuffer to{room.data(), room.size(), 0};
-    const size_t before = from.pos;
-    pending = ZSTD_decompressStream(context, &to, &from);
-    if (ZSTD_isError(pending)) return malformed("zstd");
-    sink.filled(to.pos);
-    if (to.pos == 0 && from.pos == before) return malformed("zstd");  // it ends too soon
-  }
-  return {};
+Result<size_t> zstd_decompress(ByteView in, MutableBytes out) {
+  const size_t size = ZSTD_decompressDCtx(decompress_context(), out.data(), out.size(), in.data(), in.size());
+  if (ZSTD_getErrorCode(size) == ZSTD_error_dstSize_tooSmall) return does_not_fit();
+  if (ZSTD_isError(size) || in.empty()) return malformed("zstd");
+  return size;
 }
 
 }  // namespace tributary::wire

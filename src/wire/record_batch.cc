@@ -120,10 +120,11 @@ std::vector<uint8_t> BatchBuilder::build() {
   const int attributes = static_cast<int>(options_.codec) | (append_time ? kLogAppendTimeBit : 0) |
                          (options_.transactional ? 0x10 : 0) | (options_.control ? 0x20 : 0);
   std::vector<uint8_t> batch;
-  batch.reserve(size_so_far());
+  if (options_.codec == Codec::kNone) batch.reserve(size_so_far());
   batch.resize(kBatchHeaderSize);
   const Status compressed = compress(options_.codec, records_, batch, options_.compression_level);
   TRIBUTARY_ASSERT(compressed.has_value());
+  batch.shrink_to_fit();  // the codec had room for data that it cannot compress
   uint8_t* header = batch.data();
   store_be(header, options_.base_offset);
   store_be(header + 8, static_cast<int32_t>(batch.size() - kBatchPrefixSize));

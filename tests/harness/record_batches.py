@@ -53,7 +53,7 @@ def _read_bytes(source: BytesIO) -> bytes | None:
 def write_batch(records: Sequence[Record]) -> bytes:
     """Their offsets begin at 0."""
     first = records[0]
-    body = b""
+    body = bytearray()
     for record in records:
         deltas = zigzag(record.timestamp - first.timestamp) + zigzag(record.offset)
         body += _write_bytes(b"\0" + deltas + _write_bytes(record.key) + _write_bytes(record.value) + b"\0")

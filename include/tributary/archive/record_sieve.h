@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tributary/archive/span_reader.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::archive {
 
@@ -28,14 +29,13 @@ class RecordSieve {
  private:
   using Tombstones = std::map<std::string, Offset, std::less<>>;  // the last one of each key
 
-  Status read_records(const wire::BatchView& batch);
+  Result<wire::Inflated> read_records(const wire::BatchView& batch);  // records_ points into the result
   bool stays(const wire::BatchView& batch, const wire::RecordView& record, Offset begin) const;
 
   const TimeSpan times_;
   Tombstones committed_;
   std::map<ProducerId, Tombstones> uncommitted_;
   int64_t untimed_ = 0;
-  std::vector<uint8_t> inflated_;
   std::vector<wire::RecordView> records_;
 };
 

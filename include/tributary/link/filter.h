@@ -115,6 +115,7 @@ class Filter::Scratch {
   const Error& why_undecided() const;
   // It keeps up to 64 schemas that the catalog has found. After this call it asks again.
   void forget_schemas();
+  void clear();  // also frees the memory
 
  private:
   friend class Filter;

@@ -4,6 +4,9 @@
 
 namespace tributary::link {
 
+// The batches that follow so many decompressed bytes are left for the next fetch.
+inline constexpr size_t kMostFilteredBytes = 256 << 20;
+
 // Before the filter of a fetch: see RecordSelector::Selection::is_table. A source that does not know it
 // refuses the filter, and then sends all records.
 inline constexpr std::string_view kTableFilterPrefix = "@table ";

@@ -24,7 +24,8 @@ namespace tributary::link {
 struct GatherTools {
   RecordSelector selector;
   SpareBuffers buffers;
-  std::vector<uint8_t> batches;  // being written
+  std::vector<uint8_t> batches;                   // being written
+  wire::InflationAllowance* allowance = nullptr;  // see GatherHome
 };
 
 class GatherPartition final : public replica::ProgressObserver {

@@ -66,7 +66,8 @@ struct GatherHome {
   GatherStage stage;
   PositionKeeper keeper;
   const PositionTable& table;
-  bool is_known = false;  // the positions have been read from the log
+  wire::InflationAllowance* allowance;  // null: sources decompress whatever comes, at once
+  bool is_known = false;                // the positions have been read from the log
   KeyIds key_ids = {};
 };
 
@@ -134,6 +135,10 @@ class GatherSource final : public SourceTarget {
   // after on_dead_letters_written(). If this leader fails before that, the batches may be written twice.
   const std::vector<std::vector<uint8_t>>& dead_letters() const { return dead_letters_; }
   replica::FetchAction on_dead_letters_written();
+  // After kInflate, this is the batch to decompress. The view is valid until the next call.
+  ByteView large_batch() const { return held().first(wire::BatchView::parse(held())->size()); }
+  // To be called after kYield, and with the result of kInflate.
+  replica::FetchAction go_on(std::optional<Result<wire::Inflated>> plain = {});
 
   // Continues at the position in the partition's log, or begins again if there was a rewind since. -1:
   // nothing has been read yet.
@@ -163,7 +168,8 @@ class GatherSource final : public SourceTarget {
   bool is_done() const { return flow_->end == done_until_ || (end_ >= 0 && next_ >= end_); }
   replica::FetchAction next_action();
   bool begins_within(ByteView batches) const;
-  replica::FetchAction take(ByteView batches);
+  ByteView held() const { return ByteView(held_).last(held_bytes_); }
+  replica::FetchAction take(ByteView& batches);  // leaves those that have to wait
   replica::FetchAction take(const wire::BatchView& batch);
   replica::FetchAction take_unchanged(const wire::BatchView& batch, bool is_aborted);
   replica::FetchAction take_records(const wire::BatchView& batch);
@@ -211,8 +217,11 @@ class GatherSource final : public SourceTarget {
   OriginPaths origins_;
   AbortedRecords aborted_;
   std::vector<std::vector<uint8_t>> dead_letters_;
-  Offset letters_end_ = -1;    // dead letters below this offset have been written
-  std::vector<uint8_t> held_;  // the batches from the one with the dead letters on
+  Offset letters_end_ = -1;  // dead letters below this offset have been written
+  // Batches that wait for dead letters, a turn or decompression. The last held_bytes_ are left.
+  std::vector<uint8_t> held_;
+  size_t held_bytes_ = 0;
+  std::optional<Result<wire::Inflated>> plain_;  // of the first one, during go_on()
 };
 
 }  // namespace tributary::link

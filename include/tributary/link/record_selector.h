@@ -7,6 +7,7 @@
 #include "tributary/link/definition.h"
 #include "tributary/link/filter.h"
 #include "tributary/link/tail.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::link {
 
@@ -34,7 +35,7 @@ class RecordSelector {
     // kept.
     Unparsable unparsable = Unparsable::kKeep;
     Offset from = 0;  // records below it are skipped, because they were handled before
-    size_t inflated_limit = 0;
+    wire::InflateTerms inflation = {};
     Offset until = INT64_MAX;  // records from there on are skipped
     TimeSpan times = {};       // records with other timestamps are seen, but not kept
     Share share = {};          // other records are skipped
@@ -51,13 +52,18 @@ class RecordSelector {
   };
 
   // Fails with kCorruption if the records cannot be read, and with kTooLarge if they exceed the limit when
-  // decompressed. Fails with kBusy if the catalog cannot tell now: then try the batch again.
-  Status select(const wire::BatchView& batch, const Selection& question);
+  // decompressed. Fails with kBusy if the catalog cannot tell now: then try the batch again. Pass
+  // `plain` if the batch has been decompressed elsewhere, after kWouldBlock.
+  Status select(const wire::BatchView& batch, const Selection& question,
+                std::optional<wire::Inflated> plain = {});
+  // Drops the results, and frees their memory for other threads.
+  void forget();
 
   // The results for the last batch. The views point into it or into this object, and are valid until the next
   // one.
   const std::vector<wire::RecordView>& kept() const { return kept_; }
   const std::vector<wire::RecordView>& dead_letters() const { return dead_letters_; }
+  size_t read_bytes() const { return plain_.bytes().size(); }
   uint64_t seen() const { return seen_; }
   const UnparsableRecords& unparsable() const { return unparsable_; }
   bool keeps_all() const { return kept_.size() == seen_ && !has_changed_records(); }
@@ -76,7 +82,7 @@ class RecordSelector {
                            std::span<const wire::Header> headers);
 
   Filter::Scratch scratch_;
-  std::vector<uint8_t> inflated_;
+  wire::Inflated plain_;
   std::vector<wire::RecordView> kept_;
   std::vector<wire::RecordView> dead_letters_;
   uint64_t seen_ = 0;

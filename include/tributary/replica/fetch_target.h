@@ -20,6 +20,8 @@ struct FetchAction {
     kAskOffsets,  // ask for the start and end of the other log (ListOffsets)
     kReadOwn,     // read the batch with `offset` from the local log
     kDeadLetter,  // write records that could not be used to another topic
+    kYield,       // let others have a turn, and then go on with the records that have come
+    kInflate,     // decompress a large batch on another thread
     kStop,        // wait for a change from elsewhere, such as new metadata
     kDone,        // nothing more is wanted
   };

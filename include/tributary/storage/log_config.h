@@ -43,8 +43,9 @@ struct LogConfig {
   int32_t min_insync_replicas = 1;
   // These are settings of the broker, the same for every log.
   int64_t producer_id_expiration_ms = 24LL * 3600 * 1000;
-  size_t max_producers = 100'000;     // per partition; beyond it the longest idle one is evicted
-  size_t inflated_limit = 512 << 20;  // maximum size of one decompressed batch
+  size_t max_producers = 100'000;  // per partition; beyond it the longest idle one is evicted
+  // The maximum size of one decompressed batch, and of one that a client sends.
+  size_t inflated_limit = 512 << 20, produced_inflated_limit = 100 << 20;
 
   // The age at which a segment is closed. A compacted log may close it earlier, so that it is cleaned within
   // max.compaction.lag.ms.

@@ -2,6 +2,8 @@
 #pragma once
 #include "tributary/storage/log.h"
 
+#include "tributary/wire/inflated.h"
+
 namespace tributary::storage {
 
 class RecordRule {
@@ -11,7 +13,13 @@ class RecordRule {
   virtual std::string why_not() const = 0;  // for the last record
 };
 
-// Like validate() for a client.
-Validation validate(MutableBytes batch, const LogConfig& config, TimestampMs now, RecordRule& rule);
+struct ClientTerms {
+  RecordRule* rule = nullptr;
+  wire::IfLarge if_large = wire::IfLarge::kWait;
+  wire::InflationAllowance* allowance = nullptr;
+};
+// Like validate() for a client. Returns null if the terms refuse the batch as large.
+std::optional<Validation> validate(MutableBytes batch, const LogConfig& config, TimestampMs now,
+                                   const ClientTerms& terms);
 
 }  // namespace tributary::storage

@@ -30,6 +30,7 @@ struct ApiService {
   CreationFaults creation_faults;  // control thread
   net::RateLimit creation_log;
   net::WorkerPool validation_pool;
+  net::WorkerPool& inflation_pool;
   std::vector<ProduceState> produce_states;  // by shard
 };
 

@@ -521,8 +521,8 @@ Result<size_t> FetchPart::take_filtered(Shard& here, FetchItem& item, size_t siz
   outcome.bytes = left.batches.size();
   take_result(item, outcome, memory().copy(left.batches), left.batches.size(), left.kept);
   if (left.kept == 0) {
-    passed_[item.of] = {outcome.next_offset,
-                        {left.batches.end() - wire::kBatchHeaderSize, left.batches.end()}};
+    const ByteView last_gap = ByteView(left.batches).last(wire::kBatchHeaderSize);
+    passed_[item.of] = {wire::BatchView::parse(last_gap)->next_offset(), {last_gap.begin(), last_gap.end()}};
   }
   return outcome.bytes;
 }

@@ -173,15 +173,22 @@ SchemaDemand* demand_of(Shard& owner, const replica::Partition& partition) {
                                                 partition.name().topic, owner.now_ns());
 }
 
-// Otherwise, if the topic demands a schema, this validates the batch: only that shows whether it has to wait.
+// Otherwise, if the batch is compressed or the topic demands a schema, this validates it: only that shows
+// whether it takes long.
 bool needs_validation_pool(Shard& owner, const replica::Partition& partition, MutableBytes batch,
                            std::optional<storage::Validation>& validated) {
-  if (produce_state(owner).validations.has({partition.topic_id(), partition.name().partition}) ||
-      (partition.is_leader() && ValidationQueue::is_costly(batch, partition.log().config())))
+  const storage::LogConfig& config = partition.log().config();
+  if (produce_state(owner).validations.has({partition.topic_id(), partition.name().partition})) return true;
+  const bool is_compressed = wire::BatchView::parse(batch)->codec_id() != 0;
+  if ((partition.is_leader() && ValidationQueue::is_costly(batch, config)) ||
+      (is_compressed && owner.inflation().is_spent()))
     return true;
   SchemaDemand* demand = demand_of(owner, partition);
-  if (demand == nullptr) return false;
-  validated = demand->validate_at_once(batch, partition.log().config(), owner.node().clock.wall_ms());
+  if (demand == nullptr && !is_compressed) return false;
+  const storage::ClientTerms terms{nullptr, wire::IfLarge::kRefuse, &owner.inflation()};
+  const TimestampMs now = owner.node().clock.wall_ms();
+  validated =
+      demand ? demand->validate(batch, config, now, terms) : storage::validate(batch, config, now, terms);
   return !validated;
 }
 

@@ -11,15 +11,30 @@ bool ValidationQueue::is_costly(ByteView batch, const storage::LogConfig& config
   return parsed->codec_id() != 0 && batch.size() >= kLeastToDecompress;
 }
 
-// An entry stays at its address until it has a result.
+struct ValidationQueue::Job {
+  Entry& entry;  // it stays at its address until it has a result
+  Key key;
+  MutableBytes batch;
+  storage::LogConfig config;
+  std::optional<SchemaDemand> demand;
+  TimestampMs now;
+};
+
 void ValidationQueue::add(const Key& key, MutableBytes batch, const storage::LogConfig& config,
                           const SchemaDemand* demand, TimestampMs now, Done done) {
   Entry& entry = waiting_[key].emplace_back(Entry{std::move(done), std::nullopt});
-  net::post_at_low_priority(pool_, [this, &entry, key, batch, config, now,
-                                    own = demand ? std::optional(*demand) : std::nullopt]() mutable {
-    auto result = own ? own->validate(batch, config, now)
-                      : storage::validate(batch, config, storage::AppendOrigin::kClient, now);
-    post_([this, &entry, key, result = std::move(result)]() mutable {
+  run({entry, key, batch, config, demand ? std::optional(*demand) : std::nullopt, now},
+      wire::IfLarge::kRefuse);
+}
+
+void ValidationQueue::run(Job job, wire::IfLarge if_large) {
+  net::WorkerPool& pool = if_large == wire::IfLarge::kWait ? large_pool_ : pool_;
+  net::post_at_low_priority(pool, [this, job = std::move(job), if_large]() mutable {
+    const storage::ClientTerms terms{.if_large = if_large};
+    auto result = job.demand ? job.demand->validate(job.batch, job.config, job.now, terms)
+                             : storage::validate(job.batch, job.config, job.now, terms);
+    if (!result) return run(std::move(job), wire::IfLarge::kWait);
+    post_([this, &entry = job.entry, key = job.key, result = std::move(result)]() mutable {
       entry.result = std::move(result);
       hand_back(key);
     });

@@ -18,7 +18,9 @@ class ValidationQueue {
   using Done = std::function<void(storage::Validation)>;
   using PostToShard = std::function<void(net::Work)>;
 
-  ValidationQueue(net::WorkerPool& pool, PostToShard post) : pool_(pool), post_(std::move(post)) {}
+  // Batches that turn out large move on to `large_pool`, so that they hold up no ordinary ones.
+  ValidationQueue(net::WorkerPool& pool, net::WorkerPool& large_pool, PostToShard post)
+      : pool_(pool), large_pool_(large_pool), post_(std::move(post)) {}
 
   // True if the validation takes much longer than the way to the pool and back.
   static bool is_costly(ByteView batch, const storage::LogConfig& config);
@@ -37,9 +39,12 @@ class ValidationQueue {
     std::optional<storage::Validation> result;
   };
 
+  struct Job;
+
+  void run(Job job, wire::IfLarge if_large);
   void hand_back(const Key& key);
 
-  net::WorkerPool& pool_;
+  net::WorkerPool &pool_, &large_pool_;
   const PostToShard post_;
   std::map<Key, std::deque<Entry>> waiting_;  // the memory budget of requests bounds it
 };

@@ -32,7 +32,8 @@ Result<archive::HourlyOptions> read_hourly_options(const config::Values& values)
   if (setting("layout") == "hive") options.layout = archive::HourlyLayout::kHive;
   options.codec = std::ranges::find(kHourlyCodecs, setting("codec"), &CodecName::name)->codec;
   options.memory_limit = kHourlyMemory;
-  options.batch_limit = static_cast<size_t>(values.get_long("max.decompressed.batch.bytes"));
+  options.batch_limit =
+      std::max(options.batch_limit, static_cast<size_t>(values.get_long("max.decompressed.batch.bytes")));
   const auto zone = archive::load_zone(setting("time.zone"));
   if (!zone) return fail(zone.error().code, "tributary.archive.hourly.time.zone: " + zone.error().message);
   options.zone = *zone;

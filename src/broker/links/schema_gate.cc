@@ -5,7 +5,7 @@ namespace {
 
 // The source may still register an id that it lacked, so that knowledge expires.
 constexpr TimestampMs kSettledForMs = 60'000;
-constexpr size_t kMostSettled = 256, kKeptInflatedBytes = 4 << 20;
+constexpr size_t kMostSettled = 256;
 
 }  // namespace
 
@@ -24,31 +24,13 @@ replica::FetchAction SchemaGate::on_answer(const wire::FetchResponse::PartitionD
   }
   if (question_ && source_schemas_->is_answered(question_->number))
     checked_until_ = std::exchange(question_, std::nullopt)->until;
-  const ByteView batches = answer.records.value_or(ByteView());
-  for (size_t size = 0; size < batches.size();) {
-    const auto batch = wire::BatchView::parse(batches.subspan(size));
-    if (!batch) break;
-    if (const auto missing = missing_for(*batch)) return hold_back(answer, size, *missing);
-    size += batch->size();
-  }
+  const auto uses = std::exchange(uses_, nullptr);
+  if (!answer.records || answer.records->empty()) return copy_.on_answer(answer);
+  if (!uses || !uses->are_of(*answer.records))
+    return {replica::FetchAction::Kind::kBackOff, -1, "the source has answered twice for the partition"};
+  for (const SchemaUses::First& use : uses->firsts())
+    if (!is_settled(use.schema, use.batch_offset)) return hold_back(answer, use.batch_position, use.schema);
   return copy_.on_answer(answer);
-}
-
-// The copy itself deals with batches that cannot be read. Keys of eight bytes are mostly numbers, each of
-// which would look like another id.
-std::optional<schema::SchemaName> SchemaGate::missing_for(const wire::BatchView& batch) {
-  thread_local std::vector<uint8_t> inflated;
-  if (inflated.capacity() > kKeptInflatedBytes) inflated = std::vector<uint8_t>();
-  const auto plain = batch.is_control() ? ByteView() : wire::plain_records(batch, inflated, inflated_limit_);
-  wire::RecordIterator records(plain.value_or(ByteView()), batch.record_count());
-  while (const auto record = records.next()) {
-    for (const schema::Part part : {schema::Part::kValue, schema::Part::kKey}) {
-      if (part == schema::Part::kKey && record->key && record->key->size() == sizeof(int64_t)) continue;
-      const auto framed = schema::unframe(*record, part);
-      if (framed && !is_settled(framed->schema, batch.base_offset())) return framed->schema;
-    }
-  }
-  return std::nullopt;
 }
 
 bool SchemaGate::is_settled(const schema::SchemaName& name, Offset offset) {

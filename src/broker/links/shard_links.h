@@ -67,7 +67,7 @@ struct WriteBlock {
 // The gathered partitions of a shard. All sources of a partition share one object.
 class Gatherings {
  public:
-  explicit Gatherings(Shard& shard) : shard_(shard) {}
+  explicit Gatherings(Shard& shard) : shard_(shard) { tools_.allowance = &shard.inflation(); }
   Gathering& of(replica::Partition& partition);
   void drop_if_empty(const replica::Partition& partition);
   // `wanted`: maintain the positions even while the partition has no source.

@@ -38,6 +38,7 @@ PeerFetchOptions options_of(Shard& shard, const LinkWork& work, const SourceFetc
   options.role = fmt::format("link {}, source broker {}", link.name, raw(way.broker));
   options.client_id = fmt::format("link-{}-{}", link.name, raw(shard.node().node_id));
   options.timeout_ms = link.fetch_max_wait_ms + kSourceFetchTimeoutMs;
+  options.first_max_bytes = 1 << 20;
   options.asks_versions = true;
   options.security = *work.security;
   if (!work.topic_ids) options.newest_fetch = kLastFetchByName;
@@ -111,6 +112,7 @@ void SourceFetch::remove(const link::Feed& feed) {
 void SourceFetch::hand_over(const link::Feed& feed, Partition& partition, SourceFetch& to) {
   const Key key = key_of(feed);
   const auto copy = to.copies_.insert(copies_.extract(key)).position;
+  copy->second.plain.reset();
   copy->second.caught_up.note_fault();  // the other lane's responses do not cover it yet
   PeerFetch::remove(key);
   to.PeerFetch::add(key, feed.topic, partition, copy->second.first_target(), lasting_copy(feed));
@@ -151,6 +153,22 @@ Result<Endpoint> SourceFetch::where() const {
                     ? std::string("the source has no leader for the partition")
                     : fmt::format("the source does not list its broker {}", raw(way_.broker)));
   return Endpoint{"", at->second.host, at->second.port};
+}
+
+std::function<void()> SourceFetch::preparation_for(const wire::FetchResponse& answer) {
+  std::vector<std::shared_ptr<SchemaUses>> unread;
+  for (const auto& topic : answer.responses) {
+    for (const auto& part : topic.partitions) {
+      const auto copy = copies_.find({topic.topic_id, part.partition_index});
+      if (copy == copies_.end() || !copy->second.gate || !part.records || part.records->empty()) continue;
+      auto uses = copy->second.gate->expect(*part.records);
+      if (!uses->read(&shard_.inflation())) unread.push_back(std::move(uses));
+    }
+  }
+  if (unread.empty()) return nullptr;
+  return [unread = std::move(unread)] {
+    for (const auto& uses : unread) uses->read(nullptr);
+  };
 }
 
 void SourceFetch::fetched(const Key& key, Partition& partition,
@@ -211,6 +229,8 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
   shard_.assert_owner();
   const link::StartAt sought = copies_.at(key).target->sought();
   const auto time = sought.kind == link::StartAt::Kind::kTime ? std::optional(sought.time_ms) : std::nullopt;
+  ++copies_.at(key).task;
+  copies_.at(key).plain.reset();
   switch (action.kind) {
     case Kind::kAskOffsets:  // only the leader answers this
       if (way_.broker != copies_.at(key).feed.leader) return go_back_to_leader(key, copies_.at(key));
@@ -225,6 +245,10 @@ void SourceFetch::act(const Key& key, Partition& partition, const FetchAction& a
       return shard_.links().begin_anew(partition);
     case Kind::kDeadLetter:
       return write_dead_letters(key, partition);
+    case Kind::kYield:
+      return in_own_turn(continuation(key, partition));
+    case Kind::kInflate:
+      return inflate(key, partition);
     case Kind::kDone:
       return;
     default:
@@ -252,26 +276,58 @@ void SourceFetch::take_offsets(const Key& key, Partition& partition, const Offse
 }
 
 void SourceFetch::start_at(const Key& key, Partition& partition, const FetchAction& action) {
-  starts_.push_back(if_still_here(key, [this, key, &partition, action] {
+  in_own_turn(if_still_here(key, [this, key, &partition, action] {
     spdlog::info("{}-{} starts at offset {}: {}", partition.name().topic, partition.name().partition,
                  action.offset, action.why);
     const Status begun = partition.begin_copies_at(action.offset);
     if (begun) copies_.at(key).mirror->started();
     finish(key, begun);
   }));
-  start_next();
 }
 
-// Each start waits for the disk. So only one runs per turn, and clients' requests run in between.
-void SourceFetch::start_next() {
-  if (starts_.empty() || start_timer_.armed()) return;
-  start_timer_ = shard_.timers().after(std::chrono::nanoseconds(0), [this] {
-    start_timer_ = {};
-    const auto start = std::move(starts_.front());
-    starts_.pop_front();
-    start();
-    start_next();
+// For work that holds the shard for some milliseconds. Clients' requests run in between.
+void SourceFetch::in_own_turn(std::function<void()> work) {
+  turns_.push_back(std::move(work));
+  take_turns();
+}
+
+void SourceFetch::take_turns() {
+  if (turns_.empty() || turn_timer_.armed()) return;
+  turn_timer_ = shard_.timers().after(std::chrono::nanoseconds(0), [this] {
+    turn_timer_ = {};
+    const auto work = std::move(turns_.front());
+    turns_.pop_front();
+    work();
+    take_turns();
   });
+}
+
+// The copy could not change its lane while it had records to go on with.
+std::function<void()> SourceFetch::continuation(const Key& key, Partition& partition) {
+  return if_still_here(key, [this, key, &partition, task = copies_.at(key).task] {
+    Copy& copy = copies_.at(key);
+    if (copy.task != task) return;
+    const auto plain = std::exchange(copy.plain, nullptr);
+    const FetchAction next = copy.source->go_on(plain ? std::move(*plain) : std::nullopt);
+    if (copy.backlog.is_long() != way_.is_behind || !is_on_route(copy))
+      change_lane(key, copy.backlog.is_long());
+    resume(key, partition, next);
+  });
+}
+
+void SourceFetch::inflate(const Key& key, Partition& partition) {
+  Copy& copy = copies_.at(key);
+  copy.plain = std::make_shared<std::optional<Result<wire::Inflated>>>();
+  const ByteView batch = copy.source->large_batch();
+  const wire::InflateTerms terms{.limit = partition.log().config().inflated_limit,
+                                 .copies = wire::kCopiesToRewrite};
+  net::post_at_low_priority(shard_.node().inflation_pool,
+                            [&shard = shard_, batch = std::vector(batch.begin(), batch.end()), terms,
+                             wanted = std::weak_ptr(copy.plain), then = continuation(key, partition)] {
+                              if (const auto plain = wanted.lock())
+                                *plain = wire::Inflated::of(*wire::BatchView::parse(batch), terms);
+                              shard.post(then);
+                            });
 }
 
 void SourceFetch::read_own(const Key& key, Partition& partition, Offset offset) {

@@ -74,6 +74,10 @@ class SourceFetch final : public PeerFetch {
     link::Stall stall = {};
     std::optional<Intake> intake = {};      // set by add(); a Gathering counts for itself
     std::unique_ptr<SchemaGate> gate = {};  // null if the records need not wait for schemas
+    // The result of kInflate. Only the copy owns it, so that it frees the budget even if the shard has
+    // stopped.
+    std::shared_ptr<std::optional<Result<wire::Inflated>>> plain = {};
+    uint64_t task = 0;  // counts the calls of act()
 
     void note_fault(const std::string& why, int64_t now_ms) {
       stall.note_fault(why, now_ms);
@@ -85,6 +89,7 @@ class SourceFetch final : public PeerFetch {
   };
 
   Result<Endpoint> where() const override;
+  std::function<void()> preparation_for(const wire::FetchResponse& answer) override;
   void fetched(const Key& key, replica::Partition& partition,
                const wire::FetchResponse::PartitionData& part) override;
   void act(const Key& key, replica::Partition& partition, const replica::FetchAction& action) override;
@@ -104,16 +109,19 @@ class SourceFetch final : public PeerFetch {
   }
   void resume(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
   void start_at(const Key& key, replica::Partition& partition, const replica::FetchAction& action);
-  void start_next();
+  void in_own_turn(std::function<void()> work);
+  void take_turns();
+  std::function<void()> continuation(const Key& key, replica::Partition& partition);
+  void inflate(const Key& key, replica::Partition& partition);
   void read_own(const Key& key, replica::Partition& partition, Offset offset);
   void write_dead_letters(const Key& key, replica::Partition& partition);
 
   ShardLink& link_;
   const Way way_;
   std::map<Key, Copy> copies_;
-  link::Stall stall_;                         // for all partitions
-  std::deque<std::function<void()>> starts_;  // the first records of logs
-  net::TimerQueue::Handle start_timer_;
+  link::Stall stall_;  // for all partitions
+  std::deque<std::function<void()>> turns_;
+  net::TimerQueue::Handle turn_timer_;
   TopicWriter dead_letters_;
 };
 

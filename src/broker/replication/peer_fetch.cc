@@ -97,7 +97,7 @@ void PeerFetch::pump_later() {
 
 void PeerFetch::pump() {
   pump_scheduled_ = false;
-  if (members_.empty()) return;
+  if (members_.empty() || in_preparation_) return;
   wake_.cancel();
   if (socket_->busy() && !give_up()) return;
   for (const auto& task : fetcher_.due(now_ms())) carry_out(task.key, task.action);
@@ -136,6 +136,7 @@ void PeerFetch::exchange(const Message& message, int16_t version, void (PeerFetc
   socket_->exchange(peer_, net::frame_of(message, version, ++correlation_, options_.client_id),
                     options_.timeout_ms, while_alive_([this, version, take](Result<ByteView> answer) {
                       Response response;
+                      if (answer) size_.note_response(std::ssize(*answer), socket_->arrival_ms());
                       const Status whole = net::decode_answer(answer, response, version, correlation_);
                       whole ? (this->*take)(response) : failed(whole.error().message);
                       pump_later();
@@ -189,6 +190,7 @@ void PeerFetch::ask_fetch() {
   auto request = fetcher_.next(now_ms());
   if (!request) return;
   request->replica_id = raw(options_.fetcher.self);  // the field for versions before 15
+  request->max_bytes = size_.bytes();
   name_topics(*request);
   if (versions_->filters) add_own_text(request->unknown_tags, options_.filter);
   add_reach(request->unknown_tags, options_.reach);
@@ -217,6 +219,7 @@ void PeerFetch::forget_names() {
 void PeerFetch::take_fetch(wire::FetchResponse& answer) {
   answered_ms_ = now_ms();
   failing_since_ms_.reset();
+  auto bytes = socket_->keep_answer();
   if (wire::find_own_tag(answer.unknown_tags, wire::kRefusalTag)) {
     warn_of_lockout(answer.unknown_tags);
     socket_->close();  // the next connection may have a mended certificate or login
@@ -233,6 +236,27 @@ void PeerFetch::take_fetch(wire::FetchResponse& answer) {
       if (named != topics_.end()) topic.topic_id = named->second;
     }
   }
+  auto work = preparation_for(answer);
+  work ? prepare(std::move(answer), std::move(work), std::move(bytes)) : take_partitions(answer);
+}
+
+// For the fetcher, the response merely arrives later.
+void PeerFetch::prepare(wire::FetchResponse answer, std::function<void()> work,
+                        std::shared_ptr<const void> bytes) {
+  in_preparation_ = std::move(answer);
+  auto then = while_alive_([this] {
+    take_partitions(*std::exchange(in_preparation_, std::nullopt));
+    pump_later();
+  });
+  net::post_at_low_priority(
+      shard_.node().inflation_pool,
+      [&shard = shard_, work = std::move(work), bytes = std::move(bytes), then = std::move(then)]() mutable {
+        work();
+        shard.post([bytes = std::move(bytes), then = std::move(then)]() mutable { then(); });
+      });
+}
+
+void PeerFetch::take_partitions(const wire::FetchResponse& answer) {
   const auto tasks = fetcher_.on_answer(answer, now_ms());
   for (const auto& topic : answer.responses) {
     for (const auto& part : topic.partitions) {

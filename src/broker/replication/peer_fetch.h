@@ -11,6 +11,7 @@
 
 #include "tributary/net/peer_socket.h"
 #include "tributary/net/while_alive.h"
+#include "tributary/replica/fetch_size.h"
 #include "tributary/replica/fetch_watch.h"
 #include "tributary/replica/fetcher.h"
 #include "tributary/replica/partition.h"
@@ -31,8 +32,9 @@ struct FetchProbe {
 struct PeerFetchOptions {
   std::string role;  // appears in each log line about a fault
   std::string client_id;
-  int64_t timeout_ms = 30'000;
+  int64_t timeout_ms = 30'000;  // without any progress
   replica::FetcherOptions fetcher;
+  int32_t first_max_bytes = INT32_MAX;  // until the speed of the line is known
   // Brokers of one cluster do not ask each other for their API versions, because metadata.version determines
   // them.
   bool asks_versions = false;
@@ -75,6 +77,8 @@ class PeerFetch {
 
   // Returns the peer's address, or why it cannot be contacted now.
   virtual Result<Endpoint> where() const = 0;
+  // Returns work that must run on another thread before the response is processed, or null.
+  virtual std::function<void()> preparation_for(const wire::FetchResponse&) { return nullptr; }
   // Called after the data for a partition has been processed. `part` is valid during the call.
   virtual void fetched(const Key& key, replica::Partition& partition,
                        const wire::FetchResponse::PartitionData& part) = 0;
@@ -147,6 +151,8 @@ class PeerFetch {
   void take_versions(const client::Greeting& greeting);
   void ask_fetch();
   void take_fetch(wire::FetchResponse& answer);
+  void prepare(wire::FetchResponse answer, std::function<void()> work, std::shared_ptr<const void> bytes);
+  void take_partitions(const wire::FetchResponse& answer);
   void name_topics(wire::FetchRequest& request);
   void forget_names();
   void carry_out(const Key& key, const replica::FetchAction& action);
@@ -159,6 +165,8 @@ class PeerFetch {
   const PeerFetchOptions options_;
   FetchProbe& probe_;
   replica::Fetcher fetcher_;
+  replica::FetchSize size_{options_.first_max_bytes, options_.fetcher.max_bytes};
+  std::optional<wire::FetchResponse> in_preparation_;
   std::shared_ptr<net::PeerSocket> socket_;
   Endpoint peer_;
   std::optional<Versions> versions_;  // null: must be requested first

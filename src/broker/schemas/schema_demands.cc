@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "tributary/registry/registry.h"
-#include "tributary/storage/record_rule.h"
 
 namespace tributary::broker {
 namespace {
@@ -101,19 +100,15 @@ SchemaDemand::Part demand_of_part(const control::ConfigMap& configs, std::string
 
 }  // namespace
 
-std::optional<storage::Validation> SchemaDemand::validate_at_once(MutableBytes batch,
-                                                                  const storage::LogConfig& config,
-                                                                  TimestampMs now) {
-  SchemaCheck check(*this, false);
-  storage::Validation result = storage::validate(batch, config, now, check);
-  return check.doubt() ? std::nullopt : std::optional(std::move(result));
-}
-
-storage::Validation SchemaDemand::validate(MutableBytes batch, const storage::LogConfig& config,
-                                           TimestampMs now) {
-  SchemaCheck check(*this, true);
-  storage::Validation result = storage::validate(batch, config, now, check);
-  if (result || !check.doubt()) return result;
+std::optional<storage::Validation> SchemaDemand::validate(MutableBytes batch,
+                                                          const storage::LogConfig& config, TimestampMs now,
+                                                          storage::ClientTerms terms) {
+  const bool may_wait = terms.allowance == nullptr;
+  SchemaCheck check(*this, may_wait);
+  terms.rule = &check;
+  auto result = storage::validate(batch, config, now, terms);
+  if (!check.doubt() || (result && *result && may_wait)) return result;
+  if (!may_wait) return std::nullopt;
   return tl::unexpected(storage::AppendError{wire::ErrorCode::kNotEnoughReplicas,
                                              "Cannot check the schema of a record: " + check.doubt()->message,
                                              {}});

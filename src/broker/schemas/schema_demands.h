@@ -3,7 +3,7 @@
 #include <unordered_map>
 
 #include "tributary/control/image.h"
-#include "tributary/storage/log.h"
+#include "tributary/storage/record_rule.h"
 
 namespace tributary::registry {
 class Registry;
@@ -19,11 +19,11 @@ struct SchemaDemand {
     std::array<int32_t, 4> accepted = {};  // 0 is no id
   };
 
-  // Returns null if a record names a schema that this broker may not have read yet.
-  std::optional<storage::Validation> validate_at_once(MutableBytes batch, const storage::LogConfig& config,
-                                                      TimestampMs now);
-  // Waits for up to a second in that case. Then it tells the producer to try again.
-  storage::Validation validate(MutableBytes batch, const storage::LogConfig& config, TimestampMs now);
+  // Like storage::validate(). A record may name a schema that this broker has not read yet. If the terms have
+  // an allowance, the result is null then. Otherwise this waits for up to a second, and then tells the
+  // producer to try again.
+  std::optional<storage::Validation> validate(MutableBytes batch, const storage::LogConfig& config,
+                                              TimestampMs now, storage::ClientTerms terms);
 
   registry::Registry* registry = nullptr;
   Part key, value;

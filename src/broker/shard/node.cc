@@ -26,6 +26,7 @@ Node::Node(const NodeOptions& options)
   };
   network.request_memory.call_when_freed(wake);
   network.partial_frame_memory.call_when_freed(wake);
+  wire::set_inflation_budget(static_cast<size_t>(options.values.get_long("max.decompressed.total.bytes")));
   jobs.start();
 }
 
@@ -38,6 +39,7 @@ void Node::every(int64_t interval_ms, std::function<void()> work) {
 }
 
 void Node::drop_handlers() {
+  inflation_pool.drop_handlers();
   read_pool.drop_handlers();
   disk_pool.drop_handlers();
   network.name_pool.drop_handlers();

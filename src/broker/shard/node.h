@@ -60,6 +60,7 @@ struct Node {
   const Clock& clock = network.clock;
   net::WorkerPool& disk_pool = network.disk_pool;
   net::WorkerPool& read_pool = network.read_pool;
+  net::WorkerPool inflation_pool{2};  // for decompression that is too long for a shard; it has a low priority
   // The current settings; a reload replaces the object. For the control thread, and for main before the
   // threads run. Shards have their own pointer to it.
   std::shared_ptr<const config::Values> values;

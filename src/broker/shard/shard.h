@@ -21,6 +21,7 @@
 #include "tributary/base/metrics.h"
 #include "tributary/net/io_thread.h"
 #include "tributary/net/peer_channel.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::security {
 class QuotaTable;
@@ -193,6 +194,7 @@ class Shard final : public net::IoThread {
   // Done at the end of the turn. `work` runs when all that was staged before it is written.
   void schedule_write(replica::Partition& partition);
   void schedule(std::function<void()> work);
+  wire::InflationAllowance& inflation() { return inflation_; }  // for this turn
 
  private:
   void reject_unserved(net::Connection& connection, ByteView frame);
@@ -250,6 +252,7 @@ class Shard final : public net::IoThread {
   net::TimerQueue::Handle forget_newest_;
   net::TurnList<replica::Partition*> to_write_;
   net::TurnList<std::function<void()>> ready_;
+  wire::InflationAllowance inflation_{[this] { schedule([this] { inflation_.renew(); }); }};
 };
 
 }  // namespace tributary::broker

@@ -22,7 +22,8 @@ class LetterAppend final : public replica::AppendObserver, public std::enable_sh
     const TimestampMs now = here.node().clock.wall_ms();
     std::optional<storage::Validation> validated;
     if (SchemaDemand* demand = here.shares().dead_letters().demand_of(*partition)) {
-      validated = demand->validate_at_once(letters_.batch, partition->log().config(), now);
+      validated = demand->validate(letters_.batch, partition->log().config(), now,
+                                   {nullptr, wire::IfLarge::kOverdraw, &here.inflation()});
       if (!validated)
         return end(wire::ErrorCode::kInvalidRecord,
                    "a record refers to an unknown schema; see schema.validation.*");

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/formats/row_format.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::archive {
 namespace {
@@ -66,12 +67,11 @@ Status RegisteredColumns::find(const HourlyTarget& target, const HourlyTopic& to
 
 // Whoever makes the files reports a batch that cannot be read.
 Status RegisteredColumns::look_at(ByteView batches, std::string_view topic, const HourlyOptions& options) {
-  std::vector<uint8_t> inflated;
   while (const auto batch = wire::BatchView::parse(batches)) {
     batches = batches.subspan(batch->size());
-    const auto plain = wire::plain_records(*batch, inflated, options.batch_limit);
+    const auto plain = wire::Inflated::of(*batch, {options.batch_limit});
     if (batch->is_control() || !plain) continue;
-    wire::RecordIterator records(*plain, batch->record_count());
+    wire::RecordIterator records(plain->bytes(), batch->record_count());
     while (const auto record = records.next()) TRIBUTARY_TRY(look_at(*record, topic, *options.catalog));
   }
   return {};

@@ -6,8 +6,10 @@
 #include <set>
 
 #include "tributary/archive/hourly_columns.h"
+#include "tributary/base/large_buffer.h"
 #include "tributary/formats/row_format.h"
 #include "tributary/formats/row_writer.h"
+#include "tributary/wire/inflated.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::archive {
@@ -15,6 +17,8 @@ namespace {
 
 using formats::RowFile;
 using formats::RowFormat;
+
+constexpr size_t kCopiesOfValue = 4;  // in the record, the row, the page or block, and room to compress that
 
 // Says which batches were written in transactions that were aborted.
 class AbortedBatches {
@@ -83,8 +87,9 @@ class HourlySplit {
 
  private:
   Status add_records(const wire::BatchView& batch) {
-    TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, inflated_, options_.batch_limit));
-    wire::RecordIterator records(plain, batch.record_count());
+    TRIBUTARY_ASSIGN(const auto plain,
+                     wire::Inflated::of(batch, {.limit = options_.batch_limit, .copies = kCopiesOfValue}));
+    wire::RecordIterator records(plain.bytes(), batch.record_count());
     while (const auto record = records.next()) {
       const Offset offset = batch.base_offset() + record->offset_delta;
       if (offset < piece_.first) continue;
@@ -93,6 +98,7 @@ class HourlySplit {
       RowFile& file = file_of(wire::timestamp_of(batch, *record));
       const size_t before = file.size();
       file.add_row(row_);
+      free_if_large(row_);
       size_ += file.size() - before;
       next_ = offset + 1;
       if (is_full()) return {};
@@ -123,7 +129,7 @@ class HourlySplit {
   RowFormat& format_;
   AbortedBatches aborted_;
   formats::RowWriter rows_;
-  std::vector<uint8_t> inflated_, row_;
+  std::vector<uint8_t> row_;
   std::map<Hour, std::unique_ptr<RowFile>> files_;
   decltype(files_)::iterator last_ = files_.end();  // the file of the record before
   int64_t last_second_ = 0;                         // its timestamp in seconds
@@ -168,13 +174,12 @@ std::string file_tag(const Uuid& topic_id, Offset repeated) {
 
 Result<std::set<Hour>> hours_in(ByteView batches, const HourlyOptions& options) {
   std::set<Hour> hours;
-  std::vector<uint8_t> inflated;
   while (!batches.empty()) {
     TRIBUTARY_ASSIGN(const wire::BatchView batch, wire::BatchView::parse(batches));
     batches = batches.subspan(batch.size());
     if (batch.is_control()) continue;
-    TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, inflated, options.batch_limit));
-    wire::RecordIterator records(plain, batch.record_count());
+    TRIBUTARY_ASSIGN(const auto plain, wire::Inflated::of(batch, {options.batch_limit}));
+    wire::RecordIterator records(plain.bytes(), batch.record_count());
     while (const auto record = records.next())
       hours.insert(hour_of(wire::timestamp_of(batch, *record), options.zone));
   }

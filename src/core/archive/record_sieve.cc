@@ -22,12 +22,13 @@ bool is_aborted(const wire::BatchView& batch, std::span<const storage::AbortedTr
 
 }  // namespace
 
-Status RecordSieve::read_records(const wire::BatchView& batch) {
-  const auto plain = wire::plain_records(batch, inflated_, storage::LogConfig{}.inflated_limit);
-  wire::RecordIterator records(plain.value_or(ByteView{}), batch.record_count());
+Result<wire::Inflated> RecordSieve::read_records(const wire::BatchView& batch) {
+  auto plain = wire::Inflated::of(
+      batch, {.limit = storage::LogConfig{}.inflated_limit, .copies = wire::kCopiesToRewrite});
+  wire::RecordIterator records(plain ? plain->bytes() : ByteView{}, batch.record_count());
   records_.clear();
   while (const auto record = records.next()) records_.push_back(*record);
-  if (records.at_end()) return {};
+  if (records.at_end()) return std::move(plain).value_or(wire::Inflated());
   return fail(Errc::kCorruption, fmt::format("the records of the batch at offset {} cannot be read{}",
                                              batch.base_offset(), plain ? "" : ": " + plain.error().message));
 }
@@ -40,7 +41,7 @@ Status RecordSieve::find_tombstones(ByteView batches, std::span<const storage::A
       for (const auto& [key, offset] : ended.mapped()) keep_last(committed_[key], offset);
       continue;
     }
-    TRIBUTARY_TRY(read_records(*batch));
+    TRIBUTARY_ASSIGN(const auto plain, read_records(*batch));
     std::erase_if(records_, [&](const wire::RecordView& record) {
       return record.value || !record.key || wire::timestamp_of(*batch, record) >= times_.until;
     });
@@ -69,7 +70,7 @@ Result<std::vector<uint8_t>> RecordSieve::sift(std::vector<uint8_t> batches, Off
   for (ByteView rest = batches; const auto batch = wire::BatchView::parse(rest);
        rest = rest.subspan(batch->size())) {
     records_.clear();
-    if (!batch->is_control()) TRIBUTARY_TRY(read_records(*batch));
+    TRIBUTARY_ASSIGN(const auto plain, batch->is_control() ? wire::Inflated() : read_records(*batch));
     const size_t removed =
         std::erase_if(records_, [&](const auto& one) { return !stays(*batch, one, begin); });
     if (times_.is_limited())

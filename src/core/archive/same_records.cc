@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tributary/wire/inflated.h"
 #include "tributary/wire/record_batch.h"
 
 namespace tributary::archive {
@@ -12,11 +13,10 @@ Result<bool> has_records_of(const wire::BatchView& whole, const wire::BatchView&
   if (whole.base_offset() != part.base_offset() || whole.is_control() != part.is_control()) return false;
   if (whole.stored_crc() == part.stored_crc() && std::ranges::equal(whole.payload(), part.payload()))
     return true;
-  std::vector<uint8_t> whole_scratch, part_scratch;
-  TRIBUTARY_ASSIGN(const ByteView whole_plain, wire::plain_records(whole, whole_scratch, batch_limit));
-  TRIBUTARY_ASSIGN(const ByteView part_plain, wire::plain_records(part, part_scratch, batch_limit));
-  wire::RecordIterator candidates(whole_plain, whole.record_count()),
-      records(part_plain, part.record_count());
+  TRIBUTARY_ASSIGN(const auto whole_plain, wire::Inflated::of(whole, {batch_limit}));
+  TRIBUTARY_ASSIGN(const auto part_plain, wire::Inflated::of(part, {batch_limit, wire::IfLarge::kOverdraw}));
+  wire::RecordIterator candidates(whole_plain.bytes(), whole.record_count()),
+      records(part_plain.bytes(), part.record_count());
   while (const auto record = records.next()) {
     auto same = candidates.next();
     while (same && same->offset_delta < record->offset_delta) same = candidates.next();

@@ -192,13 +192,12 @@ std::optional<SegmentObject> SegmentObject::of(std::string_view name) {
 Result<SegmentObject> describe(ByteView batches, Offset first, Offset next, uint64_t unique,
                                TimestampMs now) {
   SegmentObject object{first, next, kNoLeaderEpoch, INT64_MAX, 0, unique, 0, false};
-  std::vector<uint8_t> scratch;
   while (!batches.empty()) {
     TRIBUTARY_ASSIGN(const wire::BatchView batch, wire::BatchView::parse(batches));
     object.epoch = batch.leader_epoch();
     const bool has_times = batch.max_timestamp() >= 0;
     object.earliest =
-        std::min(object.earliest, has_times ? std::max<TimestampMs>(min_timestamp(batch, scratch), 0) : now);
+        std::min(object.earliest, has_times ? std::max<TimestampMs>(min_timestamp(batch), 0) : now);
     object.latest = std::max(object.latest, has_times ? batch.max_timestamp() : now);
     batches = batches.subspan(batch.size());
   }

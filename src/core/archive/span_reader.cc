@@ -146,7 +146,6 @@ Status SpanReader::keep_retained() {
 Status SpanReader::find_end() {
   const auto pieces = timeline_.pieces();
   end_ = begin_;
-  std::vector<uint8_t> scratch;
   for (auto piece = pieces.rbegin(); piece != pieces.rend() && piece->until > begin_; ++piece) {
     const auto before = std::next(piece);
     const bool may_have_untimed = before == pieces.rend() || before->object.latest < span_.until;
@@ -155,7 +154,7 @@ Status SpanReader::find_end() {
     for (ByteView rest = batches; !rest.empty();) {
       const auto batch = wire::BatchView::parse(rest);
       const bool is_gap = batch->record_count() == 0 && batch->max_timestamp() < 0;
-      if (!is_gap && min_timestamp(*batch, scratch) < span_.until) end_ = batch->next_offset();
+      if (!is_gap && min_timestamp(*batch) < span_.until) end_ = batch->next_offset();
       rest = rest.subspan(batch->size());
     }
     if (end_ > begin_) return {};

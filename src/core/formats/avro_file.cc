@@ -58,6 +58,8 @@ void AvroFile::end_block() {
   if (has_checksum) put_checksum(rows_, content_);
   content_.insert(content_.end(), marker_.begin(), marker_.end());
   rows_.clear();
+  free_if_large(rows_);
+  compressor_.shrink();
   row_count_ = 0;
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "tributary/base/bytes.h"
+#include "tributary/base/large_buffer.h"
 #include "tributary/formats/avro_codec.h"
 
 namespace tributary::formats {
@@ -20,6 +21,7 @@ class BlockCompressor {
   AvroCodec codec() const { return codec_; }
   // What this returns is valid as long as `block` is, and until the next call.
   ByteView compress(ByteView block);
+  void shrink() { free_if_large(out_); }  // to be called when the result is no longer needed
 
  private:
   ByteView deflate(ByteView block);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "tributary/base/bytes.h"
+#include "tributary/base/large_buffer.h"
 #include "tributary/base/varint.h"
 
 namespace tributary::formats {
@@ -25,6 +26,10 @@ class ByteBuffer {
   size_t size() const { return size_; }
   size_t memory() const { return bytes_.size(); }
   void clear() { size_ = 0; }
+  void clear_and_shrink() {
+    clear();
+    free_if_large(bytes_);
+  }
   void cut_to(size_t size) { size_ = size; }
   void append(ByteView part) {
     if (!part.empty()) std::memcpy(extend(part.size()), part.data(), part.size());
@@ -42,6 +47,7 @@ class ByteBuffer {
     append_number(static_cast<uint8_t>(bits));
   }
   void prepend(ByteView part) {
+    if (part.empty()) return;
     extend(part.size());
     std::memmove(bytes_.data() + part.size(), bytes_.data(), size_ - part.size());
     std::ranges::copy(part, bytes_.begin());
@@ -55,7 +61,10 @@ class ByteBuffer {
     return bytes_.data() + size_ - size;
   }
 
-  [[gnu::noinline]] void grow(size_t size) { bytes_.resize(std::max(size_ + size, 2 * bytes_.size())); }
+  // A large part gets some room behind it, so that the next small one does not double the buffer.
+  [[gnu::noinline]] void grow(size_t size) {
+    bytes_.resize(std::max(size_ + size + size / 16, 2 * bytes_.size()));
+  }
 
   std::vector<uint8_t> bytes_;  // as many as there is room for
   size_t size_ = 0;

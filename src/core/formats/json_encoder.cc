@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "tributary/base/large_buffer.h"
 #include "tributary/formats/avro_encoding.h"
 #include "tributary/formats/json_numbers.h"
 #include "tributary/formats/logical_values.h"
@@ -315,6 +316,8 @@ bool JsonEncoder::encode(ByteView text, const ValueSchema& schema, ValueSchema::
   }
   if (fits && has_left_out) ++incomplete_values_;
   if (!fits) out.resize(before);
+  free_if_large(padded_);
+  if (padded_.empty()) parser_ = simdjson::dom::parser();
   return fits;
 }
 

@@ -89,10 +89,9 @@ void ParquetColumn::end_value() {
 
 // The page gets the values themselves, and so do the next ones of this row group.
 void ParquetColumn::leave_dictionary() {
-  ByteBuffer plain;
-  for (const uint16_t number : numbers_) plain.append(dictionary_.value(number));
-  plain.append(plain_.view());
-  plain_ = std::move(plain);
+  ByteBuffer earlier;
+  for (const uint16_t number : numbers_) earlier.append(dictionary_.value(number));
+  plain_.prepend(earlier.view());
   numbers_ = {};
   is_in_dictionary_ = false;
   if (!has_dictionary_pages_) dictionary_ = {};
@@ -123,7 +122,7 @@ void ParquetColumn::end_page() {
   levels_ = values_ = 0;
   booleans_ = 0;
   plain_size_ = 0;
-  plain_.clear();
+  plain_.clear_and_shrink();
   numbers_.clear();
 }
 
@@ -137,6 +136,7 @@ std::vector<uint8_t> ParquetColumn::compress(ParquetPage page, ByteView content)
   put_page_header(page, out);
   chunk_.plain_size += out.size() + content.size();
   out.insert(out.end(), compressed.begin(), compressed.end());
+  compressor_.shrink();
   return out;
 }
 

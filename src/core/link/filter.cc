@@ -81,6 +81,7 @@ struct Filter::Scratch::Impl {
 Filter::Scratch::Scratch() : impl_(std::make_unique<Impl>()) {}
 Filter::Scratch::~Scratch() = default;
 const Error& Filter::Scratch::why_undecided() const { return impl_->reader.why_undecided(); }
+void Filter::Scratch::clear() { impl_ = std::make_unique<Impl>(); }
 void Filter::Scratch::forget_schemas() { impl_->reader.forget_schemas(); }
 
 namespace {

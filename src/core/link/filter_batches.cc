@@ -75,14 +75,16 @@ size_t filter_batches(ByteView batches, const Filter& filter, int32_t partition,
                       bool is_table) {
   DoubtingCatalog catalog(schemas.catalog);
   schemas.catalog = &catalog;
-  const RecordSelector::Selection question{.filter = &filter,
-                                           .partition = partition,
-                                           .inflated_limit = inflated_limit,
-                                           .schemas = schemas,
-                                           .keeps_tombstones = is_table,
-                                           .is_table = is_table};
+  const RecordSelector::Selection question{
+      .filter = &filter,
+      .partition = partition,
+      .inflation = {.limit = inflated_limit, .copies = wire::kCopiesToRewrite},
+      .schemas = schemas,
+      .keeps_tombstones = is_table,
+      .is_table = is_table};
   Output output(out);
-  while (!batches.empty()) {
+  for (size_t read = 0; !batches.empty() && read < kMostFilteredBytes; read += selector.read_bytes()) {
+    selector.forget();
     const auto batch = wire::BatchView::parse(batches);
     if (!batch) {
       output.keep(batches);
@@ -98,6 +100,7 @@ size_t filter_batches(ByteView batches, const Filter& filter, int32_t partition,
       output.keep(*batch, selector.kept());
     }
   }
+  selector.forget();
   output.end_gap();
   return output.kept();
 }

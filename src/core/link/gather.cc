@@ -33,7 +33,8 @@ GatherPartition::GatherPartition(replica::Partition& partition, std::string clus
             tools.selector,
             GatherStage(partition.log(), tools.buffers),
             PositionKeeper(partition, table_),
-            table_} {
+            table_,
+            tools.allowance} {
   hook_.observer = this;
   partition.add_hook(hook_);
   recovery_.emplace(partition.log(), table_);

@@ -101,9 +101,8 @@ void GatherSource::note_state() {
 }
 
 void GatherSource::check_invariants() const {
-  TRIBUTARY_ASSERT(dead_letters_.empty() == held_.empty(),
-                   "{} batches of dead letters wait, but {} bytes of their source are held",
-                   dead_letters_.size(), held_.size());
+  TRIBUTARY_ASSERT(dead_letters_.empty() || held_bytes_ > 0,
+                   "{} batches of dead letters wait without their source", dead_letters_.size());
 }
 
 FetchAction GatherSource::fail(std::string why) {
@@ -172,7 +171,7 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch) {
   has_seen_ = false;
   origins_ = OriginPaths(known_.origins);
   dead_letters_.clear();
-  held_.clear();
+  held_bytes_ = 0;  // the records may still be in use
   std::erase_if(witnesses_, [next](const Witness& one) { return one.offset >= next; });
   hearing_.reset();
   truncation_ = {};
@@ -216,6 +215,7 @@ FetchAction GatherSource::begin() const {
   if (!reason_.empty()) return {Kind::kStop, -1, reason_};
   if (!dead_letters_.empty())
     return {Kind::kDeadLetter, -1, "records have to be written to the dead-letter topic first"};
+  if (held_bytes_ > 0) return {Kind::kYield, -1, {}};
   if (is_done()) return {Kind::kDone, -1, {}};
   if (next_ < 0 || end_ < 0 || (hearing_ && truncation_.is_suspected())) return {Kind::kAskOffsets, -1, {}};
   return {};
@@ -343,12 +343,16 @@ FetchAction GatherSource::on_answer(const Answer& answer) {
   if (FetchAction action = reread_reopened(answer); action.kind != Kind::kFetch) return action;
   if (FetchAction action = check_tombstones(answer); action.kind != Kind::kFetch) return action;
   aborted_ = AbortedRecords(answer);
-  const ByteView batches = answer.records.value_or(ByteView{});
+  ByteView batches = answer.records.value_or(ByteView{});
   if (begins_within(batches)) {
     fetch_from_ = wire::BatchView::parse(batches)->base_offset() - 1;
     return {};
   }
-  return take(batches);
+  FetchAction action = take(batches);
+  held_ = std::vector(batches.begin(), batches.end());
+  held_bytes_ = held_.size();
+  check_invariants();
+  return action;
 }
 
 // The source may have been compacted only for a while. Earlier versions have not stored when the flow was
@@ -381,10 +385,9 @@ bool GatherSource::begins_within(ByteView batches) const {
          base > std::max<Offset>(source_start_, 0);
 }
 
-FetchAction GatherSource::take(ByteView batches) {
+FetchAction GatherSource::take(ByteView& waiting) {
   TRIBUTARY_ASSERT(home_.is_known, "records came before the position in the log was known");
-  check_invariants();
-  while (!batches.empty()) {
+  for (ByteView batches = std::exchange(waiting, {}); !batches.empty();) {
     const auto batch = wire::BatchView::parse(batches);
     if (!batch && batch.error().code == Errc::kTooLarge) break;  // the response's last batch may be partial
     if (!batch && batch.error().code == Errc::kUnsupported) return fail(batch.error().message);
@@ -393,11 +396,12 @@ FetchAction GatherSource::take(ByteView batches) {
       return {Kind::kBackOff, -1,
               batch ? "the source sent a batch with a wrong checksum" : batch.error().message};
     }
-    if (FetchAction action = take(*batch); action.kind != Kind::kFetch) {
-      if (action.kind == Kind::kDeadLetter) held_.assign(batches.begin(), batches.end());
-      check_invariants();
-      return action;
-    }
+    FetchAction action = take(*batch);
+    home_.selector.forget();
+    plain_.reset();
+    if (action.kind == Kind::kDeadLetter || action.kind == Kind::kYield || action.kind == Kind::kInflate)
+      waiting = batches;
+    if (action.kind != Kind::kFetch) return action;
     batches = batches.subspan(batch->size());
   }
   return {};
@@ -435,7 +439,9 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
                                       key_.partition,
                                       flow_->unparsable,
                                       next_,
-                                      home_.partition.log().config().inflated_limit,
+                                      {home_.partition.log().config().inflated_limit,
+                                       home_.allowance ? wire::IfLarge::kRefuse : wire::IfLarge::kOverdraw,
+                                       wire::kCopiesToRewrite, home_.allowance},
                                       end_};
   selection.schemas = {known_.catalog, key_.topic};
   selection.keeps_tombstones = known_.keeps_tombstones;
@@ -475,8 +481,14 @@ bool GatherSource::takes_unread(const wire::BatchView& batch) const {
 }
 
 FetchAction GatherSource::select(const wire::BatchView& batch) {
-  const Status read = home_.selector.select(batch, selection_for(batch));
+  if (batch.codec_id() != 0 && !plain_ && home_.allowance != nullptr && home_.allowance->is_spent())
+    return {Kind::kYield, -1, {}};
+  const auto select = [&](std::optional<wire::Inflated> plain) {
+    return home_.selector.select(batch, selection_for(batch), std::move(plain));
+  };
+  const Status read = plain_ ? std::move(*plain_).and_then(select) : select(std::nullopt);
   if (read) return {};
+  if (read.error().code == Errc::kWouldBlock) return {Kind::kInflate, -1, {}};
   if (read.error().code == Errc::kBusy) return {Kind::kBackOff, -1, read.error().message};
   return fail(fmt::format("cannot read the source's batch at offset {}: {}", batch.base_offset(),
                           read.error().message));
@@ -587,9 +599,20 @@ void GatherSource::count(uint64_t seen, uint64_t kept) {
 FetchAction GatherSource::on_dead_letters_written() {
   if (dead_letters_.empty()) return begin();
   dead_letters_.clear();
-  const std::vector<uint8_t> held = std::exchange(held_, {});
-  letters_end_ = wire::BatchView::parse(held)->next_offset();
-  return take(held);
+  letters_end_ = wire::BatchView::parse(held())->next_offset();
+  return go_on();
+}
+
+FetchAction GatherSource::go_on(std::optional<Result<wire::Inflated>> plain) {
+  if (held_bytes_ == 0) return begin();
+  if (plain && home_.allowance != nullptr) home_.allowance->spend(wire::kOrdinaryBytes);
+  plain_ = std::move(plain);
+  ByteView batches = held();
+  FetchAction action = take(batches);
+  held_bytes_ = batches.size();
+  if (batches.empty()) held_ = std::vector<uint8_t>();
+  check_invariants();
+  return action;
 }
 
 }  // namespace tributary::link

@@ -1,5 +1,6 @@
 #include "tributary/link/record_selector.h"
 
+#include "tributary/base/large_buffer.h"
 #include "tributary/link/failback.h"
 #include "tributary/link/key_ids.h"
 #include "tributary/link/placement.h"
@@ -7,25 +8,28 @@
 #include "tributary/wire/letter_headers.h"
 
 namespace tributary::link {
-namespace {
 
-constexpr size_t kInflatedKept = 4 << 20;  // more memory than this is freed before the next batch
-
-}  // namespace
-
-Status RecordSelector::select(const wire::BatchView& batch, const Selection& question) {
-  kept_.clear();
-  dead_letters_.clear();
+void RecordSelector::forget() {
+  for (auto* views : {&kept_, &dead_letters_}) {
+    views->clear();
+    free_if_large(*views);
+  }
   rewritten_.clear();
+  if (read_bytes() > wire::kOrdinaryBytes) scratch_.clear();
+  plain_ = {};
+}
+
+Status RecordSelector::select(const wire::BatchView& batch, const Selection& question,
+                              std::optional<wire::Inflated> plain) {
+  forget();
   seen_ = 0;
   unparsable_ = {};
   scratch_.forget_schemas();  // a selector lives long, and schemas can be deleted
   if (question.key_ids != nullptr) question.key_ids->forget_schemas();
   const Saving& saving = question.saving;
   if (saving.tail != nullptr && saving.tail->contains(batch) != saving.takes_tail) return {};
-  if (inflated_.capacity() > kInflatedKept) std::vector<uint8_t>().swap(inflated_);
-  TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, inflated_, question.inflated_limit));
-  wire::RecordIterator records(plain, batch.record_count());
+  TRIBUTARY_ASSIGN(plain_, plain ? std::move(*plain) : wire::Inflated::of(batch, question.inflation));
+  wire::RecordIterator records(plain_.bytes(), batch.record_count());
   while (const auto record = records.next()) {
     const Offset offset = batch.base_offset() + record->offset_delta;
     if (offset < question.from || offset >= question.until) continue;

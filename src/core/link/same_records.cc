@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "tributary/wire/inflated.h"
+
 namespace tributary::link {
 namespace {
 
@@ -44,11 +46,11 @@ Result<bool> may_be_the_same(const wire::BatchView& ours, const wire::BatchView&
   if (ours.is_control() != theirs.is_control() || ours.producer_id() != theirs.producer_id() ||
       ours.producer_epoch() != theirs.producer_epoch())
     return ours.last_offset() < theirs.base_offset() || theirs.last_offset() < ours.base_offset();
-  std::vector<uint8_t> ours_inflated, theirs_inflated;
-  TRIBUTARY_ASSIGN(const ByteView ours_plain, wire::plain_records(ours, ours_inflated, inflated_limit));
-  TRIBUTARY_ASSIGN(const ByteView theirs_plain, wire::plain_records(theirs, theirs_inflated, inflated_limit));
-  TRIBUTARY_ASSIGN(const auto here, contents(ours, ours_plain));
-  TRIBUTARY_ASSIGN(const auto there, contents(theirs, theirs_plain));
+  const wire::InflateTerms terms{inflated_limit, wire::IfLarge::kOverdraw};
+  TRIBUTARY_ASSIGN(const auto ours_plain, wire::Inflated::of(ours, terms));
+  TRIBUTARY_ASSIGN(const auto theirs_plain, wire::Inflated::of(theirs, terms));
+  TRIBUTARY_ASSIGN(const auto here, contents(ours, ours_plain.bytes()));
+  TRIBUTARY_ASSIGN(const auto there, contents(theirs, theirs_plain.bytes()));
   return std::ranges::all_of(here, [&](const auto& one) {
     const auto other = there.find(one.first);
     return other == there.end() || same(one.second, other->second);
@@ -56,10 +58,9 @@ Result<bool> may_be_the_same(const wire::BatchView& ours, const wire::BatchView&
 }
 
 std::optional<Offset> first_record_offset(const wire::BatchView& batch, size_t inflated_limit) {
-  std::vector<uint8_t> inflated;
-  const auto plain = wire::plain_records(batch, inflated, inflated_limit);
+  const auto plain = wire::Inflated::of(batch, {inflated_limit, wire::IfLarge::kOverdraw});
   if (!plain) return std::nullopt;
-  const auto record = wire::RecordIterator(*plain, batch.record_count()).next();
+  const auto record = wire::RecordIterator(plain->bytes(), batch.record_count()).next();
   return record ? std::optional(batch.base_offset() + record->offset_delta) : std::nullopt;
 }
 

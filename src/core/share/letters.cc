@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/assert.h"
+#include "tributary/wire/inflated.h"
 #include "tributary/wire/letter_headers.h"
 #include "tributary/wire/record_batch.h"
 
@@ -38,9 +39,11 @@ class OriginalFinder {
     rest_ = rest_.subspan(batch->size());
     base_ = batch->base_offset();
     last_ = batch->last_offset();
-    const ByteView plain = last_ < wanted || batch->is_control()
-                               ? ByteView()
-                               : wire::plain_records(*batch, scratch_, limit_).value_or(ByteView());
+    plain_ = {};
+    if (last_ >= wanted && !batch->is_control())
+      plain_ = wire::Inflated::of(*batch, {.limit = limit_, .copies = wire::kCopiesToRewrite})
+                   .value_or(wire::Inflated());
+    const ByteView plain = plain_.bytes();
     records_ = {plain, plain.empty() ? 0 : batch->record_count()};
     record_ = records_.next();
     is_decoded_ = record_.has_value();
@@ -51,7 +54,7 @@ class OriginalFinder {
   const size_t limit_;
   Offset base_ = 0, last_ = -1;
   bool is_decoded_ = false;
-  std::vector<uint8_t> scratch_;
+  wire::Inflated plain_;
   wire::RecordIterator records_{{}, 0};
   std::optional<wire::RecordView> record_;
 };

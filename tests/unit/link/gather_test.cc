@@ -19,6 +19,30 @@ using testing::IsEmpty;
 
 class GatherTest : public test::GatherFixture {};
 
+TEST_F(GatherTest, CompressedBacklog_IsTakenInTurnsAndLargeBatchesElsewhere) {
+  wire::InflationAllowance allowance([] {});
+  tools_.allowance = &allowance;
+  start({});
+  Source source;
+  const wire::BatchOptions zstd{.codec = wire::Codec::kZstd};
+  for (const char* keys : {"A b", "C d"}) source.append(batch_of(keys, zstd, wire::kOrdinaryBytes / 3));
+  source.append(batch_of("E f", zstd, wire::kOrdinaryBytes));
+  source.append(batch_of("G"));
+  GatherSource& target = add("bids", capitals());
+  ASSERT_EQ(catch_up(source, target).kind, Kind::kYield);
+  EXPECT_THAT(keys(), ElementsAre("A"));
+  allowance.renew();
+  ASSERT_EQ(target.go_on().kind, Kind::kYield);
+  allowance.renew();
+  ASSERT_EQ(target.go_on().kind, Kind::kInflate);
+  auto plain = wire::Inflated::of(*wire::BatchView::parse(target.large_batch()), {.limit = 64 << 20});
+  EXPECT_GT(wire::inflated_bytes_in_use(), 0u);
+  EXPECT_EQ(target.go_on(std::move(plain)).kind, Kind::kFetch);
+  EXPECT_EQ(wire::inflated_bytes_in_use(), 0u);
+  flush();
+  EXPECT_THAT(keys(), ElementsAre("A", "C", "E", "G"));
+}
+
 TEST_F(GatherTest, Records_StandBehindTheirPosition) {
   Source source;
   source.append(batch_of("a b"));

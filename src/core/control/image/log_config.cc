@@ -152,7 +152,9 @@ storage::LogConfig resolve_log_config(const Image& image, const config::Values& 
   }
   config.producer_id_expiration_ms = broker_number(image, values, node, "producer.id.expiration.ms");
   config.max_producers = static_cast<size_t>(values.get_long("max.producers.per.partition"));
-  config.inflated_limit = static_cast<size_t>(values.get_long("max.decompressed.batch.bytes"));
+  const int64_t inflated = values.get_long("max.decompressed.batch.bytes");
+  config.produced_inflated_limit = static_cast<size_t>(inflated);
+  config.inflated_limit = std::max(config.inflated_limit, config.produced_inflated_limit);
   return config;
 }
 

@@ -2,6 +2,7 @@
 
 #include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/control_record.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::storage {
 
@@ -84,8 +85,7 @@ Result<BatchFilter::Outcome> BatchFilter::filter(const BatchHeader& header, Byte
   return outcome;
 }
 
-Status BatchFilter::read_records(const wire::BatchView& batch) {
-  TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, plain_, rules_.inflated_limit));
+Status BatchFilter::read_records(const wire::BatchView& batch, ByteView plain) {
   wire::RecordIterator records(plain, batch.record_count());
   candidates_.clear();
   while (const auto record = records.next()) {
@@ -97,7 +97,9 @@ Status BatchFilter::read_records(const wire::BatchView& batch) {
 
 Status BatchFilter::filter_records(const wire::BatchView& batch, const Verdict& verdict, Outcome& outcome,
                                    std::vector<uint8_t>& out) {
-  TRIBUTARY_TRY(read_records(batch));
+  TRIBUTARY_ASSIGN(const auto plain, wire::Inflated::of(batch, {.limit = rules_.inflated_limit,
+                                                                .copies = wire::kCopiesToRewrite}));
+  TRIBUTARY_TRY(read_records(batch, plain.bytes()));
   kept_.clear();
   bool has_tombstone = false;
   for (const Candidate& candidate : candidates_) {

@@ -78,7 +78,7 @@ class BatchFilter {
     wire::RecordView record;
     KeyHash key;  // set if the record has a key that the map may know
   };
-  Status read_records(const wire::BatchView& batch);
+  Status read_records(const wire::BatchView& batch, ByteView plain);
   bool is_known_to_map(const wire::BatchView& batch, const wire::RecordView& record) const {
     return !batch.is_control() && batch.base_offset() + record.offset_delta <= map_.latest();
   }
@@ -91,7 +91,6 @@ class BatchFilter {
   const LastBatches& at_bound_;
   FilterRules rules_;
   Expired expired_;
-  std::vector<uint8_t> plain_;
   std::vector<Candidate> candidates_;  // the records of one batch
   std::vector<wire::RecordView> kept_;
 };

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tributary/wire/control_record.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::storage {
 
@@ -81,8 +82,8 @@ Result<bool> Indexer::note_batch(const BatchScanner::Item& item) {
 
 Result<bool> Indexer::put_records(const wire::BatchView& batch) {
   if (batch.last_offset() < range_.from) return false;
-  TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, plain_, range_.inflated_limit));
-  wire::RecordIterator records(plain, batch.record_count());
+  TRIBUTARY_ASSIGN(const auto plain, wire::Inflated::of(batch, {range_.inflated_limit}));
+  wire::RecordIterator records(plain.bytes(), batch.record_count());
   keys_.clear();
   while (const auto record = records.next()) {
     const Offset offset = batch.base_offset() + record->offset_delta;

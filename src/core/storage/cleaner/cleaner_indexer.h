@@ -42,8 +42,7 @@ class Indexer {
   bool begun_ = false;
   size_t segment_;
   std::shared_ptr<File> file_;
-  std::unique_ptr<BatchScanner> scanner_;  // of segment_; null before its first batch
-  std::vector<uint8_t> plain_;
+  std::unique_ptr<BatchScanner> scanner_;         // of segment_; null before its first batch
   std::vector<std::pair<KeyHash, Offset>> keys_;  // of one batch
 };
 

@@ -5,6 +5,7 @@
 #include "log/log_impl.h"
 #include "log/refuse_append.h"
 #include "segment/producer_snapshot.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::storage {
 
@@ -20,10 +21,10 @@ Result<bool> have_same_records(ByteView one, ByteView other, size_t inflated_lim
   TRIBUTARY_ASSIGN(const auto first, wire::BatchView::parse(one));
   TRIBUTARY_ASSIGN(const auto second, wire::BatchView::parse(other));
   if (first.base_timestamp() != second.base_timestamp()) return false;
-  std::vector<uint8_t> first_inflated, second_inflated;
-  TRIBUTARY_ASSIGN(const ByteView first_plain, wire::plain_records(first, first_inflated, inflated_limit));
-  TRIBUTARY_ASSIGN(const ByteView second_plain, wire::plain_records(second, second_inflated, inflated_limit));
-  return std::ranges::equal(first_plain, second_plain);
+  const wire::InflateTerms terms{inflated_limit, wire::IfLarge::kOverdraw};
+  TRIBUTARY_ASSIGN(const auto first_plain, wire::Inflated::of(first, terms));
+  TRIBUTARY_ASSIGN(const auto second_plain, wire::Inflated::of(second, terms));
+  return std::ranges::equal(first_plain.bytes(), second_plain.bytes());
 }
 
 }  // namespace

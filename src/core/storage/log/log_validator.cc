@@ -19,7 +19,7 @@ struct ValidationRules {
   const LogConfig& config;
   AppendOrigin origin;
   TimestampMs now;
-  RecordRule* further = nullptr;
+  ClientTerms terms = {.if_large = wire::IfLarge::kOverdraw};
 };
 
 Verdict check_client_header(const BatchView& batch) {
@@ -50,7 +50,7 @@ constexpr size_t kNamedErrors = 1000;
 class RecordCheck {
  public:
   RecordCheck(const BatchView& batch, const ValidationRules& rules)
-      : rule_(rules.further),
+      : rule_(rules.terms.rule),
         base_timestamp_(batch.base_timestamp()),
         batch_timestamp_(batch.max_timestamp()),
         needs_key_(rules.config.compact_policy),
@@ -167,35 +167,25 @@ Verdict walk_records(ByteView payload, int32_t count, int64_t largest, RecordChe
   return check.verdict();
 }
 
-tl::expected<ByteView, AppendError> inflate(const BatchView& batch, std::vector<uint8_t>& scratch,
-                                            size_t limit) {
-  auto plain = wire::plain_records(batch, scratch, limit);
-  if (plain) return *plain;
+// The code is kNone for a batch that the terms refuse as large.
+tl::expected<wire::Inflated, AppendError> inflate(const BatchView& batch, const ValidationRules& rules) {
+  const LogConfig& config = rules.config;
+  const size_t limit =
+      rules.origin == AppendOrigin::kClient ? config.produced_inflated_limit : config.inflated_limit;
+  auto plain = wire::Inflated::of(
+      batch, {limit, rules.terms.if_large, config.codec ? wire::kCopiesToRewrite : 1, rules.terms.allowance});
+  if (plain) return std::move(*plain);
   switch (plain.error().code) {
+    case Errc::kWouldBlock:
+      return refuse(ErrorCode::kNone, {});
     case Errc::kTooLarge:
-      return refuse(ErrorCode::kMessageTooLarge, plain.error().message);
+      return refuse(ErrorCode::kMessageTooLarge, plain.error().message + " (max.decompressed.batch.bytes)");
     case Errc::kUnsupported:
       return refuse(ErrorCode::kUnsupportedCompressionType, plain.error().message);
     default:
       return refuse(ErrorCode::kCorruptMessage, plain.error().message);
   }
 }
-
-// This thread's buffer for decompressed batches. A large buffer is freed after use, so that the thread does
-// not keep the largest one for ever.
-class Scratch {
- public:
-  ~Scratch() {
-    if (buffer().capacity() > kKept) std::vector<uint8_t>().swap(buffer());
-  }
-  static std::vector<uint8_t>& buffer() {
-    thread_local std::vector<uint8_t> bytes;
-    return bytes;
-  }
-
- private:
-  static constexpr size_t kKept = 4 << 20;
-};
 
 // Like Kafka, ignores an incomplete batch after the first one. Anything else there is an error.
 tl::expected<void, AppendError> check_rest(ByteView rest) {
@@ -239,10 +229,9 @@ Verdict check_and_adapt(const BatchView& batch, const ValidationRules& rules, Va
     if (auto verdict = check_client_header(batch); !verdict) return verdict;
   }
   RecordCheck check(batch, rules);
-  const Scratch scratch;
-  const auto plain = inflate(batch, Scratch::buffer(), rules.config.inflated_limit);
+  const auto plain = inflate(batch, rules);
   if (!plain) return tl::unexpected<AppendError>(plain.error());
-  if (auto verdict = walk_records(*plain, batch.record_count(), largest_record(batch, rules), check);
+  if (auto verdict = walk_records(plain->bytes(), batch.record_count(), largest_record(batch, rules), check);
       !verdict)
     return verdict;
 
@@ -252,9 +241,10 @@ Verdict check_and_adapt(const BatchView& batch, const ValidationRules& rules, Va
   if (target != batch.codec_id() || !check.contiguous()) {
     const RebuildPlan plan{static_cast<wire::Codec>(target), rules.config.compression_level,
                            check.contiguous()};
-    if (auto made = rebuild_batch(batch, *plain, plan, rebuilt); !made) {
+    if (auto made = rebuild_batch(batch, plain->bytes(), plan, rebuilt); !made) {
       return refuse(ErrorCode::kInvalidRecord, made.error().message);
     }
+    rebuilt.shrink_to_fit();
     final_bytes = rebuilt;
     if (static_cast<int64_t>(rebuilt.size()) > rules.config.max_message_bytes) {
       return refuse(ErrorCode::kMessageTooLarge,
@@ -283,8 +273,11 @@ Validation validate(MutableBytes batch, const LogConfig& config, AppendOrigin or
   return validate_by(batch, {config, origin, now});
 }
 
-Validation validate(MutableBytes batch, const LogConfig& config, TimestampMs now, RecordRule& rule) {
-  return validate_by(batch, {config, AppendOrigin::kClient, now, &rule});
+std::optional<Validation> validate(MutableBytes batch, const LogConfig& config, TimestampMs now,
+                                   const ClientTerms& terms) {
+  Validation result = validate_by(batch, {config, AppendOrigin::kClient, now, terms});
+  if (!result && result.error().code == ErrorCode::kNone) return std::nullopt;
+  return result;
 }
 
 }  // namespace tributary::storage

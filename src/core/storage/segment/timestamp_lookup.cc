@@ -5,6 +5,7 @@
 #include "segment/batch_scanner.h"
 #include "segment/index_table.h"
 #include "segment/read_exactly.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::storage {
 
@@ -31,12 +32,18 @@ Result<uint64_t> TimestampLookup::State::search_start(size_t i, ReadMode mode) c
   return view.search_start(i, after, mode);
 }
 
-Result<std::optional<OffsetAndTimestamp>> TimestampLookup::State::search_batch(ByteView bytes) const {
+Result<std::optional<OffsetAndTimestamp>> TimestampLookup::State::search_batch(ByteView bytes,
+                                                                               ReadMode mode) const {
   TRIBUTARY_ASSIGN(const wire::BatchView batch, wire::BatchView::parse(bytes));
   if (!batch.crc_matches()) return fail(Errc::kCorruption, "a batch has a bad CRC");
-  std::vector<uint8_t> scratch;
-  TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, scratch, inflated_limit));
-  wire::RecordIterator records(plain, batch.record_count());
+  // One request can look up many partitions.
+  constexpr size_t kMostWithoutBlocking = 128 << 10;
+  const bool may_block = mode == ReadMode::kBlocking;
+  const auto plain = wire::Inflated::of(batch, {may_block ? inflated_limit : kMostWithoutBlocking});
+  if (!plain && !may_block && plain.error().code == Errc::kTooLarge)
+    return fail(Errc::kWouldBlock, "the decompression takes long");
+  if (!plain) return tl::unexpected<Error>(plain.error());
+  wire::RecordIterator records(plain->bytes(), batch.record_count());
   while (const auto record = records.next()) {
     const TimestampMs at = wire::timestamp_of(batch, *record);
     const Offset offset = batch.base_offset() + record->offset_delta;
@@ -65,7 +72,7 @@ Result<std::optional<OffsetAndTimestamp>> TimestampLookup::State::search_from(si
     if (!item || item->header.base_offset >= upto) return std::nullopt;
     if (item->header.max_timestamp < timestamp || item->header.last_offset < from) continue;
     TRIBUTARY_ASSIGN(const auto bytes, read_batch(*log, *item, mode));
-    TRIBUTARY_ASSIGN(const auto found, search_batch(bytes));
+    TRIBUTARY_ASSIGN(const auto found, search_batch(bytes, mode));
     if (found) return found;
   }
 }

@@ -21,7 +21,7 @@ struct TimestampLookup::State {
  private:
   Result<std::optional<OffsetAndTimestamp>> search_from(size_t i, uint64_t start, ReadMode mode) const;
   Result<uint64_t> search_start(size_t i, ReadMode mode) const;
-  Result<std::optional<OffsetAndTimestamp>> search_batch(ByteView bytes) const;
+  Result<std::optional<OffsetAndTimestamp>> search_batch(ByteView bytes, ReadMode mode) const;
 };
 
 }  // namespace tributary::storage

@@ -11,7 +11,7 @@ Result<FilterCount> count_kept(Session& session, const BatchRange& range, const 
                                                   range.partition.second,
                                                   link::Unparsable::kDrop,
                                                   range.from,
-                                                  kInflatedLimit,
+                                                  {kInflatedLimit, wire::IfLarge::kOverdraw},
                                                   range.until,
                                                   times,
                                                   {},

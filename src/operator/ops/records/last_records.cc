@@ -11,7 +11,7 @@ template <typename Visit>
 Status for_each_offset(Cluster& cluster, const BatchRange& range, Visit visit) {
   link::RecordSelector selector;
   const link::RecordSelector::Selection all{
-      .from = range.from, .inflated_limit = kInflatedLimit, .until = range.until};
+      .from = range.from, .inflation = {kInflatedLimit, wire::IfLarge::kOverdraw}, .until = range.until};
   TRIBUTARY_TRY(read_batches(cluster, range, [&](const wire::BatchView& batch) -> Status {
     if (batch.is_control() || batch.base_offset() >= range.until) return {};
     TRIBUTARY_TRY(selector.select(batch, all));

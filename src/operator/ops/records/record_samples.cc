@@ -23,7 +23,7 @@ bool sample_records(Cluster& cluster, const BatchRange& range, Visit visit) {
   while (const auto batch = wire::BatchView::parse(rest)) {
     rest = rest.subspan(batch->size());
     const link::RecordSelector::Selection all{
-        .from = range.from, .inflated_limit = kInflatedLimit, .until = range.until};
+        .from = range.from, .inflation = {kInflatedLimit, wire::IfLarge::kOverdraw}, .until = range.until};
     if (batch->is_control() || !selector.select(*batch, all)) continue;
     for (const wire::RecordView& record : selector.kept()) visit(*batch, record);
     has_read = true;

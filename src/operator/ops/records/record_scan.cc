@@ -5,6 +5,7 @@
 
 #include "tributary/base/assert.h"
 #include "tributary/ops/batches.h"
+#include "tributary/wire/inflated.h"
 
 namespace tributary::ops {
 namespace {
@@ -98,6 +99,14 @@ SearchResult RecordScan::run(const ScanSource& source) {
   return result;
 }
 
+// One fetch of compressed batches can hold many gigabytes.
+bool RecordScan::must_pause(const ScanSource& source) {
+  constexpr size_t kBytesBetweenChecks = 64 << 20;
+  if (read_since_check_ < kBytesBetweenChecks) return false;
+  read_since_check_ = 0;
+  return !source.has_time();
+}
+
 Status RecordScan::read_forwards(Part& part, const ScanSource& source) {
   ScanRange& range = part.range;
   TRIBUTARY_ASSIGN(const Chunk chunk, source.fetch(range.partition, range.from, part.max_bytes));
@@ -105,7 +114,7 @@ Status RecordScan::read_forwards(Part& part, const ScanSource& source) {
   if (!chunk.missing.empty()) leave_out(range.partition, range.from, next, chunk.missing);
   for (const wire::BatchView& batch : chunk.batches) {
     TRIBUTARY_TRY(scan_batch(part, batch, range.from));
-    if (part.is_closed) return {};
+    if (part.is_closed || must_pause(source)) return {};
   }
   range.from = std::max(range.from, next);
   return {};
@@ -132,7 +141,7 @@ Status RecordScan::read_backwards(Part& part, const ScanSource& source) {
   if (!chunk.batches.empty()) from = std::clamp(chunk.batches.front().base_offset(), range.from, from);
   for (auto batch = chunk.batches.rbegin(); batch != chunk.batches.rend(); ++batch) {
     TRIBUTARY_TRY(scan_batch(part, *batch, from));
-    if (part.is_closed) return {};
+    if (part.is_closed || must_pause(source)) return {};
   }
   range.until = from;
   return {};
@@ -141,7 +150,9 @@ Status RecordScan::read_backwards(Part& part, const ScanSource& source) {
 // Moves the range past the batch, or to the first record for which there is no room.
 Status RecordScan::scan_batch(Part& part, const wire::BatchView& batch, Offset from) {
   if (batch.base_offset() >= part.range.until) return {};
-  TRIBUTARY_ASSIGN(const ByteView plain, wire::plain_records(batch, inflated_, kInflatedLimit));
+  TRIBUTARY_ASSIGN(const auto inflated, wire::Inflated::of(batch, {kInflatedLimit}));
+  const ByteView plain = inflated.bytes();
+  read_since_check_ += plain.size();
   wire::RecordIterator records(plain, batch.record_count());
   views_.clear();
   while (const auto view = records.next()) {

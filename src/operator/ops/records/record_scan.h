@@ -57,6 +57,7 @@ class RecordScan {
   Part* holder_of_worst(const Part& except);
   bool may_improve_page(const Part& part);
 
+  bool must_pause(const ScanSource& source);
   Status read_forwards(Part& part, const ScanSource& source);
   Status read_backwards(Part& part, const ScanSource& source);
   Status scan_batch(Part& part, const wire::BatchView& batch, Offset from);
@@ -71,7 +72,7 @@ class RecordScan {
   const link::TimeSpan times_;
   const link::TopicSchemas schemas_;
   link::Filter::Scratch scratch_;
-  std::vector<uint8_t> inflated_;
+  size_t read_since_check_ = 0;  // decompressed bytes, since must_pause() has looked at the time
   std::vector<wire::RecordView> views_;
   std::vector<Part> parts_;
   std::set<Part*> holders_;  // those with matches

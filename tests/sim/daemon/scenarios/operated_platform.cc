@@ -25,9 +25,13 @@ void read_partition(const OperatedPlatform& platform, const std::string& topic, 
   const Offset committed = mirrors ? -1 : centre.committed("billing", topic, partition);
   std::map<std::pair<size_t, int>, int> last;
   for (const std::string& line :
-       lines_of(centre.tool(R"(consume {} -p {} -o :end -f '%o %v\n')", topic, partition))) {
-    const int number = numbers_in(line).at(0);
+       lines_of(centre.tool(R"(consume {} -p {} -o :end -f '%o <value-%k> %v\n')", topic, partition))) {
+    const Ids numbers = numbers_in(line);  // of the key and the value
+    const int number = numbers.back();
     const Record& record = model.records.at(static_cast<size_t>(number));
+    // A filter turns a record of a compacted source into a tombstone.
+    if (numbers.size() == 1 && !mirrors && model.sources[record.source].is_compacted) continue;
+    EXPECT(numbers == Ids({number, number}));
     if (!arrived[mirrors].insert(number).second) found("doubled", "{}: {}", topic, describe(model, number));
     if (!record.copies[mirrors].may_be_kept) found("unselected", "{}: {}", topic, describe(model, number));
     if (std::exchange(last[{record.source, record.partition}], number) > number)
@@ -63,6 +67,13 @@ bool names(const Json& finding, const Source& source, const Record& record, bool
           (finding.at("first_offset") <= record.offset && finding.at("last_offset") >= record.offset));
 }
 
+// Then the link says so, and copies the later values when the operator has accepted that.
+bool has_stopped_for_tombstones(const OperatedPlatform& platform, const std::string& region) {
+  return platform.may_miss_tombstones &&
+         has(platform.at(kCentral).attempt("link describe {} --output json", region).output,
+             "may have removed tombstones");
+}
+
 // Returns the keys that are deleted in their region, and that the centre still serves.
 Words judge_users(const OperatedPlatform& platform) {
   std::map<std::string, std::string> served;
@@ -72,7 +83,8 @@ Words judge_users(const OperatedPlatform& platform) {
   Words erased;
   for (const auto& [key, value] : platform.users) {
     if (value.empty() && !served[key].empty()) erased.push_back(key);
-    if (has(value, "yes") && served[key] != value) found("lost", "{} is {}, not {}", key, served[key], value);
+    if (has(value, "yes") && served[key] != value && !has_stopped_for_tombstones(platform, key.substr(0, 2)))
+      found("lost", "{} is {}, not {}", key, served[key], value);
   }
   if (!erased.empty() && !platform.may_miss_tombstones) found("undeleted", "the centre still has {}", erased);
   return erased;
@@ -83,7 +95,8 @@ bool has_cause(const OperatedPlatform& platform, const Json& finding, const Word
     return false;
   const std::string region = finding.at("link"), topic = finding.at("topic");
   if (topic == "users")
-    return std::ranges::any_of(erased, [&](const auto& key) { return key.starts_with(region); });
+    return std::ranges::any_of(erased, [&](const auto& key) { return key.starts_with(region); }) ||
+           has_stopped_for_tombstones(platform, region);
   const Model& model = platform.model;
   const bool has_lost = std::ranges::any_of(model.sources, [&](const Source& one) {
     return one.region == region && one.name == topic && one.has_lost_records;

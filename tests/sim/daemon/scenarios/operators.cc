@@ -104,8 +104,11 @@ class DayTwo {
       if (!flow.kind.empty()) one["filter"] = fmt::format(R"(value =~ "{}")", flow.kind);
       if (flow.mirrors && has_flow_retention_) one["retention_ms"] = -1;
     }
-    all.push_back(
-        {{"name", "users"}, {"topics", "users"}, {"mode", "gather"}, {"filter", R"(value =~ "yes")"}});
+    all.push_back({{"name", "users"},
+                   {"topics", "users"},
+                   {"mode", "gather"},
+                   {"filter", R"(value =~ "yes")"},
+                   {"lost", skips_gaps_ ? "gap" : "stop"}});
     model_.define(std::move(flows));
     for (const Source& source : model_.sources) {
       if (!model_.is_selected(source.name, true))

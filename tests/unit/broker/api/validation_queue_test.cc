@@ -23,7 +23,7 @@ TEST(ValidationQueueCost, OnlyLargeBatchesWithCompressionAreCostly) {
 TEST(ValidationQueueOrder, ResultsWaitOnlyForEarlierOnesOfTheirPartition) {
   net::WorkerPool pool(1);
   std::vector<net::Work> finished;
-  ValidationQueue queue(pool, [&](net::Work work) { finished.push_back(std::move(work)); });
+  ValidationQueue queue(pool, pool, [&](net::Work work) { finished.push_back(std::move(work)); });
   std::vector<std::string> order;
   const auto note = [&](const std::string& name) {
     return [&order, name](const storage::Validation& result) {
