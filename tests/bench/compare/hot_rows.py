@@ -75,7 +75,7 @@ def catch_up(broker: Broker) -> dict:
 
 
 def read_from_disk(broker: Broker) -> int:
-    return int(re.findall(r"^read_bytes: (\d+)", pathlib.Path(f"/proc/{broker.pid}/io").read_text(), re.MULTILINE)[0])
+    return int(re.findall(r"^read_bytes: (\d+)", pathlib.Path(f"/proc/{broker.pids[0]}/io").read_text(), re.MULTILINE)[0])
 
 
 def one_pass(broker: Broker, load: dict) -> dict:
@@ -87,10 +87,10 @@ def one_pass(broker: Broker, load: dict) -> dict:
                                         "from_disk": (read_from_disk(broker) - before) / 1e9 / gigabytes}
 
 
-def catch_up_once(is_cached: bool) -> Callable:
+def catch_up_once(is_cached: bool, **options: Any) -> Callable:
     """One pass over 4 GB. Some machines reclaim idle pages within seconds, so a cached pass is repeated if it had to read the disk."""
     def measure(broker: Broker) -> dict:
-        load = {"topic": "older", "partitions": 16}
+        load = {"topic": "older", "partitions": 16} | options
         if not any(broker.directory.glob("*/older-0")):
             broker.loadgen("produce", create=1, requests=amount(broker, 32_000, 32_000), **LARGE | load)
         if not is_cached:

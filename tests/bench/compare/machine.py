@@ -79,7 +79,8 @@ def touch_memory(most: int | None = None) -> None:
 
 def forget_pages(directory, topic):
     """Has the kernel drop what it keeps in memory of a topic's logs below `directory`. What is not on the disk yet stays."""
-    for path in pathlib.Path(directory).rglob(f"{topic}-*/*.log"):
+    folder = pathlib.Path(directory)
+    for path in filter(pathlib.Path.is_file, [*folder.rglob(f"{topic}-*/*.log"), *folder.glob(f"*/{topic}-*")]):  # the floor has no folders
         with open(path, "rb") as file:
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 

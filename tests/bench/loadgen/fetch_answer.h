@@ -12,12 +12,13 @@ struct FetchedPartition {
   ByteView records;
 };
 
+// Returns the id of the fetch session.
 template <typename Visit>
-void read_fetch_answer(ByteView body, Visit visit) {
+int32_t read_fetch_answer(ByteView body, Visit visit) {
   Decoder in(body);
   in.i32();
   if (int16_t error = in.i16()) die("Fetch: error " + std::to_string(error));
-  in.i32();
+  const int32_t session = in.i32();
   for (int32_t topics = in.i32(); topics > 0; --topics) {
     FetchedPartition fetched;
     fetched.topic = in.string();
@@ -32,6 +33,7 @@ void read_fetch_answer(ByteView body, Visit visit) {
       visit(fetched);
     }
   }
+  return session;
 }
 
 }  // namespace tributary::bench

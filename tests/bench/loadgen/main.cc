@@ -100,6 +100,7 @@ void add_consumers(const Options& options, const std::function<bool()>& ends_at_
   for (int i = 0; i < std::max(1, options.consumers); ++i) {
     ConsumeOptions consume{.targets = targets,
                            .limits = options.fetch,
+                           .has_session = options.sessions,
                            .ends_at_end = ends_at_end,
                            .sent = options.from_end ? &sent : nullptr};
     if (options.bytes > 0) consume.bytes = options.bytes;

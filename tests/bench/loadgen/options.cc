@@ -65,6 +65,8 @@ constexpr Flag kFlags[] = {
      [](Options& o, const char* v) { o.consumers = whole(v); }},
     {"from-end", "1: consumers read only what this run sends (tail)",
      [](Options& o, const char* v) { o.from_end = whole(v) != 0; }},
+    {"sessions", "1: consumers use fetch sessions",
+     [](Options& o, const char* v) { o.sessions = whole(v) != 0; }},
     {"groups", "that commit, beat or gather members [1]",
      [](Options& o, const char* v) { o.groups = whole(v); }},
     {"keys", "distinct ones, a multiple of --records; 0: records without keys [0]",

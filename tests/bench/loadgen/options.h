@@ -30,6 +30,7 @@ struct Options {
   bool idempotent = false;
   bool create = false;
   bool from_end = false;
+  bool sessions = false;
   bool json = false;
   bool with_schema = false;
   bool spin = false;

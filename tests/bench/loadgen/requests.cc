@@ -126,9 +126,11 @@ std::vector<FetchTarget> beginnings(const std::vector<TopicPartition>& partition
   return targets;
 }
 
-Buffer fetch_request(const std::vector<FetchTarget>& targets, const FetchLimits& limits) {
+Buffer fetch_request(const std::vector<FetchTarget>& targets, const FetchLimits& limits,
+                     FetchSession session) {
   Encoder out = begin_request(kFetch, 11);
-  out.i32(-1).i32(limits.max_wait_ms).i32(limits.min_bytes).i32(limits.max_bytes).i8(0).i32(0).i32(-1);
+  out.i32(-1).i32(limits.max_wait_ms).i32(limits.min_bytes).i32(limits.max_bytes).i8(0);
+  out.i32(session.id).i32(session.epoch);
   const std::vector<size_t> runs = topic_runs(targets);
   out.i32(int32_t(runs.size()) - 1);
   for (size_t run = 0; run + 1 < runs.size(); ++run) {

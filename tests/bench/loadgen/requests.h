@@ -57,7 +57,12 @@ struct FetchLimits {
   int32_t max_bytes = 50 << 20;
   int32_t partition_max_bytes = 1 << 20;
 };
-Buffer fetch_request(const std::vector<FetchTarget>& targets, const FetchLimits& limits);
+struct FetchSession {
+  int32_t id = 0;
+  int32_t epoch = -1;  // -1: no session; 0: a new one
+};
+Buffer fetch_request(const std::vector<FetchTarget>& targets, const FetchLimits& limits,
+                     FetchSession session = {});
 
 // What the answers say; `body` begins after the correlation id.
 struct ProduceAnswer {
