@@ -13,6 +13,7 @@ namespace tributary::link {
 class GatheredTopics {
  public:
   void add(const LinkDefinition& link);  // also if it is paused
+  void add(const GatheredTopics& other) { all_.insert(all_.end(), other.all_.begin(), other.all_.end()); }
   bool contains(std::string_view topic) const;
   // True if a flow selects the source's topic, and gathers it into `topic`.
   bool gathers(std::string_view source, std::string_view topic) const;
@@ -20,7 +21,7 @@ class GatheredTopics {
  private:
   struct Into {
     std::string name;  // may contain {topic}
-    NamePatterns sources;
+    std::shared_ptr<const NamePatterns> sources;
   };
   std::vector<Into> all_;
 };

@@ -11,8 +11,9 @@
 namespace tributary::broker {
 
 namespace {
-// Waits a moment before it plans, so that changes that come together need only one plan.
-constexpr std::chrono::milliseconds kPlanAfter{50};
+// Waits a moment before it plans, so that changes that come together need only one plan. Each change
+// of the metadata makes all links plan, so the wait grows with their number.
+constexpr std::chrono::milliseconds kPlanAfter{50}, kPlanAfterForEachLink{4};
 constexpr std::chrono::seconds kCheckSchemaAccessEvery{10}, kLongestFirstAttempt{3};
 
 std::shared_ptr<LinkThrottle> throttle_of(const link::LinkDefinition& link) {
@@ -125,7 +126,8 @@ void LinkAgent::watch_schema_access() {
 
 void LinkAgent::plan_soon() {
   if (std::exchange(plan_due_, true)) return;
-  plan_timer_.after(kPlanAfter, [this] {
+  const auto links = static_cast<int64_t>(service_.agents->count());
+  plan_timer_.after(std::max(kPlanAfter, links * kPlanAfterForEachLink), [this] {
     plan_due_ = false;
     plan();
   });

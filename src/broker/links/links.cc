@@ -31,6 +31,11 @@ void log_failback_steps(const auto& before, const auto& now) {
   }
 }
 
+link::LinkDefinition without_ends(link::LinkDefinition link) {
+  std::erase_if(link.flows, [](const link::FlowDefinition& flow) { return flow.end || flow.replay; });
+  return link;
+}
+
 // A link from this cluster itself uses the node's login. So the definition must not choose the address.
 Result<client::Security> turn_to_own_brokers(link::LinkDefinition& link, const ClusterService& cluster) {
   const auto& endpoints = cluster.member->endpoints();
@@ -67,7 +72,7 @@ void Links::reconfigure(const control::ImagePtr& image) {
       if (!is_current) define(name, text, held);
       held.waiver = link::read_waiver(name, defaults);
     }
-    tell_shards(wanted);
+    tell_shards();
   }
   image_ = image;
   report_closed_topics(*image_, *mirrors_, *failbacks_, node_.problems);
@@ -164,7 +169,8 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
   }
   held.agent.reset();
   held.refusal.clear();
-  held.gathered = {};
+  held.gathered = held.endless = {};
+  held.has_schemas_flow = false;
   held.groups.reset();
   auto link = parse(name, text);
   const auto refuse = [&](std::string why) {
@@ -174,6 +180,8 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
   if (!link) return refuse(link.error().message);
   held.credentials = link->credentials;
   held.gathered.add(*link);
+  held.endless.add(without_ends(*link));
+  held.has_schemas_flow = has_schemas_flow(*link);
   if (!link->groups.empty()) held.groups = NamePatterns::compile(link->groups, link->exclude_groups).value();
   if (link->paused) return spdlog::info("link {} is paused", name);
   auto security = is_replay(*link, node_.cluster_id) ? turn_to_own_brokers(*link, service_.cluster)
@@ -184,21 +192,16 @@ void Links::define(const std::string& name, const std::string& text, Held& held)
 }
 
 // Includes paused links: without the positions, they would copy the same records again when they continue.
-void Links::tell_shards(const std::map<std::string, std::string>& definitions) const {
+void Links::tell_shards() const {
   const auto topics = std::make_shared<link::GatheredTopics>();
   std::set<std::string> names;
   std::map<std::string, link::GatheredTopics> by_link;
   const auto expected = std::make_shared<ExpectedLinks>();
-  for (const auto& [name, text] : definitions) {
+  for (const auto& [name, held] : links_) {
     names.insert(name);
-    auto link = parse(name, text);
-    if (link) topics->add(*link);
-    if (link && has_schemas_flow(*link)) by_link[name].add(*link);
-    if (links_.at(name).waiver.covers_source) continue;
-    link::GatheredTopics& endless = (*expected)[name];
-    if (!link) continue;
-    std::erase_if(link->flows, [](const link::FlowDefinition& flow) { return flow.end || flow.replay; });
-    endless.add(*link);
+    topics->add(held.gathered);
+    if (held.has_schemas_flow) by_link[name] = held.gathered;
+    if (!held.waiver.covers_source) (*expected)[name] = held.endless;
   }
   service_.schemas.set_gathered(std::move(by_link));
   for (auto& shard : node_.shards) {

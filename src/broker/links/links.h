@@ -34,6 +34,7 @@ class Links {
   void set_replaced(bool is_replaced);                // by a recovery
   void tell_doubts();  // an agent has learned which topics its source has replaced
   std::vector<LinkReport> report() const;
+  size_t count() const { return links_.size(); }
 
   // What the other links that gather into the same partition allow; see link::GroupOffset::limit.
   struct Limit {
@@ -50,6 +51,8 @@ class Links {
     std::unique_ptr<LinkAgent> agent;              // null: paused or refused
     std::string refusal;                           // what is wrong with the definition
     link::GatheredTopics gathered = {};
+    link::GatheredTopics endless = {};  // without the flows that have an end
+    bool has_schemas_flow = false;
     std::optional<NamePatterns> groups = {};  // null: it copies no offsets
     link::Waiver waiver = {};
     bool is_redefined = false;  // its agent is not the first one since this broker has started
@@ -61,7 +64,7 @@ class Links {
   Result<link::LinkDefinition> parse(const std::string& name, const std::string& text) const;
   void define(const std::string& name, const std::string& text, Held& held);
   void add_failbacks(std::vector<LinkReport>& reports) const;
-  void tell_shards(const std::map<std::string, std::string>& definitions) const;
+  void tell_shards() const;
 
   LinkService& service_;
   Node& node_ = service_.node;

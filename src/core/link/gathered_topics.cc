@@ -29,20 +29,22 @@ void GatheredTopics::add(const LinkDefinition& link) {
   for (const FlowDefinition& flow : link.flows) {
     auto sources = NamePatterns::compile(flow.topics, flow.exclude);
     if (flow.mode == FlowMode::kGather && sources)
-      all_.push_back({destination_of(link, flow, kTopicMark), std::move(*sources)});
+      all_.push_back({destination_of(link, flow, kTopicMark),
+                      std::make_shared<const NamePatterns>(std::move(*sources))});
   }
 }
 
 bool GatheredTopics::contains(std::string_view topic) const {
   return std::ranges::any_of(all_, [&](const Into& into) {
     const auto source = source_of(into.name, topic);
-    return source ? into.sources.match(*source) && name_for(into.name, *source) == topic : into.name == topic;
+    return source ? into.sources->match(*source) && name_for(into.name, *source) == topic
+                  : into.name == topic;
   });
 }
 
 bool GatheredTopics::gathers(std::string_view source, std::string_view topic) const {
   return std::ranges::any_of(all_, [&](const Into& into) {
-    return name_for(into.name, source) == topic && into.sources.match(source);
+    return name_for(into.name, source) == topic && into.sources->match(source);
   });
 }
 
