@@ -28,8 +28,8 @@ struct SchedulingAttributes {
 // slice. Niceness alone lets it finish its own. The usual slice is at most 3 ms. On a busy machine a thread
 // waits in proportion to its slice, and so does the end of a killed process.
 void lower_thread_priority(int niceness) {
-  const SchedulingAttributes attributes{.nice = ::getpriority(PRIO_PROCESS, 0) + niceness,
-                                        .slice_ns = 4'000'000};
+  const int of_main_thread = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::getpid()));
+  const SchedulingAttributes attributes{.nice = of_main_thread + niceness, .slice_ns = 4'000'000};
   if (::syscall(SYS_sched_setattr, 0, &attributes, 0) != 0) ::setpriority(PRIO_PROCESS, 0, attributes.nice);
 }
 

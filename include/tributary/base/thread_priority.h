@@ -3,8 +3,8 @@
 
 namespace tributary {
 
-// Adds `niceness` to that of the calling thread, and lets it give way at once to threads that wake up. If the
-// kernel refuses, the thread keeps its priority.
+// Makes the calling thread nicer than the main thread, and lets it give way at once to threads that wake up.
+// If the kernel refuses, the thread keeps its priority.
 void lower_thread_priority(int niceness);
 // The calling thread gets a CPU sooner when it wakes up, but no greater share of it. This needs no privilege.
 void shorten_thread_wait();

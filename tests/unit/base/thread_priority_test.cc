@@ -21,5 +21,20 @@ TEST(ThreadPriority, OnlyTheCallingThreadGetsNicer) {
   EXPECT_EQ(::getpriority(PRIO_PROCESS, 0), before);
 }
 
+// The threads of a pool start each other.
+TEST(ThreadPriority, ThreadOfALoweredThread_GetsNoLower) {
+  int first = 0, second = 0;
+  std::thread([&] {
+    lower_thread_priority(5);
+    first = ::getpriority(PRIO_PROCESS, 0);
+    std::thread([&] {
+      lower_thread_priority(5);
+      second = ::getpriority(PRIO_PROCESS, 0);
+    }).join();
+  }).join();
+  EXPECT_EQ(first, std::min(::getpriority(PRIO_PROCESS, 0) + 5, 19));
+  EXPECT_EQ(second, first);
+}
+
 }  // namespace
 }  // namespace tributary
