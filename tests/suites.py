@@ -289,7 +289,7 @@ MINUTES = {
     # The fuzz targets were built together, and that time is shared out by the size of the sources.
     "fuzzed-libraries": 21, "fuzzed-programs": 27,
     # These shared the cores with other groups, and had most of their downloads and client builds in the cache.
-    "process-faults": 19, "network-faults": 12, "operations": 18, "secured": 15, "cluster-links": 12, "queues": 4, "queue-clients": 15,
+    "process-faults": 19, "network-faults": 12, "operations": 20, "secured": 15, "cluster-links": 12, "queues": 4, "queue-clients": 15,
     "librdkafka-single": 8, "librdkafka-cluster": 16, "clients-single": 11, "clients-cluster": 12, "applications": 16,
     "failures": 18, "object-stores": 27, "kafka-data": 11, "kafka-client-tests": 14, "kafka-tool-tests": 29, "kafka-streams-tests": 11,
     "kafka-semantics": 16, "kafka-mixed": 23, "kafka-mixed-secure": 24, "kafka-controllers": 9, "tiered-clients": 11, "observability": 13,

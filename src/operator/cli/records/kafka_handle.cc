@@ -129,6 +129,8 @@ Result<KafkaConfig> make_config(Session& session,
   std::vector<std::pair<std::string, std::string>> all = {{"bootstrap.servers", join(working)},
                                                           {"client.id", "tributary-cli"},
                                                           {"reconnect.backoff.max.ms", "1000"}};
+  // librdkafka triples its buffer for a zstd batch up to this size. A larger one would hide a TLS alert.
+  all.emplace_back("receive.message.max.bytes", "340000000");
   all.insert(all.end(), context.security.settings.begin(), context.security.settings.end());
   all.insert(all.end(), settings.begin(), settings.end());
   char reason[512] = "";
