@@ -61,8 +61,9 @@ struct Account {
   std::vector<Generation> generations = {};  // the oldest first; all but the last one are gone
   // The retention settings that the link has given to a mirror. An empty value stands for the default.
   std::map<std::string, std::string> retention = {};
-  TimestampMs reset_ms = 0;  // when it began anew because its target had been deleted; 0: never
-  bool is_table = false;     // the source of a gathering is compacted; only the coordinator asks it
+  TimestampMs reset_ms = 0;          // when it began anew because its target had been deleted; 0: never
+  bool is_table = false;             // the source of a gathering is compacted; only the coordinator asks it
+  int64_t delete_retention_ms = -1;  // of that source; -1: not known
   bool operator==(const Account&) const = default;
 };
 

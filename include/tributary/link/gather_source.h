@@ -102,6 +102,7 @@ class GatherSource final : public SourceTarget {
     bool keeps_tombstones = false;       // see RecordSelector::Selection, also for the next two
     bool is_table = false;
     int32_t key_partitions = 0;
+    int64_t delete_retention_ms = -1;  // see Feed
   };
   void know(Knowledge known);
   Offset next() const override { return next_; }

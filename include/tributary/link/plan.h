@@ -53,11 +53,12 @@ struct Feed {
   std::vector<AncestorEnd> ancestors = {};  // only for gathering
   OffsetShifts shifts = {};                 // only for a mirror, like the next one
   bool has_own_retention = false;
-  bool keeps_producers = false;   // see aside_link()
-  bool keeps_tombstones = false;  // only for gathering; see RecordSelector::Selection
-  MirrorGaps gaps = {};           // only for a mirror
-  bool is_table = false;          // only for gathering; see RecordSelector::Selection
-  int32_t key_partitions = 0;     // the same
+  bool keeps_producers = false;      // see aside_link()
+  bool keeps_tombstones = false;     // only for gathering; see RecordSelector::Selection
+  MirrorGaps gaps = {};              // only for a mirror
+  bool is_table = false;             // only for gathering; see RecordSelector::Selection
+  int32_t key_partitions = 0;        // the same
+  int64_t delete_retention_ms = -1;  // of a source that is a table; -1: not known
   // The leader epoch for every request. Before 2.4, Apache Kafka's metadata could have old epochs while
   // replicas moved (KAFKA-9212), and requests with these are refused. A source without topic ids may be that
   // old, so it gets none.

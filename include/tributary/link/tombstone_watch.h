@@ -28,6 +28,7 @@ class TombstoneWatch {
   replica::ResponseTimes times_;
   Offset source_end_ = INT64_MAX;
   replica::CopyGoal goal_;
+  bool is_beginning_ = false;  // the flow has begun here, and has not had all records yet
 };
 
 }  // namespace tributary::link

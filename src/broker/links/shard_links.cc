@@ -234,7 +234,8 @@ void ShardLink::gather(Copy& copy) {
     watch_checks(copy);
     source.know({copy.feed.start, copy.feed.rewind, copy.feed.origins, copy.feed.leader_epoch(),
                  copy.feed.ancestors, work_->source_schemas.get(), copy.feed.keeps_producers,
-                 copy.feed.keeps_tombstones, copy.feed.is_table, copy.feed.key_partitions});
+                 copy.feed.keeps_tombstones, copy.feed.is_table, copy.feed.key_partitions,
+                 copy.feed.delete_retention_ms});
     lane_of(copy, first_route(copy.feed)).add(copy.feed, *copy.partition, source, gathering);
   };
   const auto set_back = [&copy](const std::string& why) {

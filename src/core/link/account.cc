@@ -111,6 +111,7 @@ Result<Account> parse_account(std::string_view text) {
   TRIBUTARY_TRY(fields.read("retention", account.retention));
   TRIBUTARY_TRY(fields.read("reset_ms", account.reset_ms));
   TRIBUTARY_TRY(fields.read("table", account.is_table));
+  TRIBUTARY_TRY(fields.read("delete_retention_ms", account.delete_retention_ms));
   const json* generations = fields.find("generations");
   if (generations == nullptr || !generations->is_array() || generations->empty() ||
       generations->size() > kMostGenerations)
@@ -156,6 +157,7 @@ std::string to_json(const Account& account) {
   if (!account.retention.empty()) object["retention"] = account.retention;
   if (account.reset_ms > 0) object["reset_ms"] = account.reset_ms;
   if (account.is_table) object["table"] = true;
+  if (account.delete_retention_ms >= 0) object["delete_retention_ms"] = account.delete_retention_ms;
   for (const Generation& one : account.generations) object["generations"].push_back(generation_json(one));
   std::string text = json_text(object);
   for (json& one : object["generations"]) {

@@ -363,7 +363,10 @@ FetchAction GatherSource::check_tombstones(const Answer& answer) {
   if (flow_->replay || !reads_table) return {};
   if (omitted_.complete_at == 0 && !witnesses_.empty())
     omitted_.complete_at = std::max<TimestampMs>(witnesses_.back().max_timestamp, 0);
-  if (!tombstones_.has_missed(answer, next_, home_.partition.log().config().delete_retention_ms)) return {};
+  const int64_t kept_ms = known_.delete_retention_ms >= 0
+                              ? known_.delete_retention_ms
+                              : home_.partition.log().config().delete_retention_ms;
+  if (!tombstones_.has_missed(answer, next_, kept_ms)) return {};
   const std::string why = fmt::format(
       "the link was behind for so long that compaction in the source may have removed tombstones from offset "
       "{} on before they were read, so this topic may keep deleted keys",

@@ -69,7 +69,8 @@ void Planner::gather(const PlannedTopic& planned) {
   const bool keeps_producers =
       flow.replay && (link_.name == aside_link(planned.topic) || link_.name == aside_link(planned.into));
   std::optional<TopicStart> start = accounted_start(planned, *topic);
-  const bool reads_table = note_table(planned);
+  const Account* table = note_table(planned);
+  const bool reads_table = table != nullptr;
   const bool keeps_tombstones =
       !flow.filter.empty() && (reads_table || (!flow.replay && has_policy(topic->name, "compact")));
   if (!start) return;
@@ -86,6 +87,7 @@ void Planner::gather(const PlannedTopic& planned) {
       plan_.feeds.back().keeps_producers = keeps_producers;
       plan_.feeds.back().keeps_tombstones = keeps_tombstones;
       plan_.feeds.back().is_table = reads_table;
+      plan_.feeds.back().delete_retention_ms = reads_table ? table->delete_retention_ms : -1;
       plan_.feeds.back().key_partitions = layout.by_key ? static_cast<int32_t>(layout.partitions()) : 0;
     }
   }

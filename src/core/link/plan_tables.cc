@@ -130,12 +130,16 @@ void Planner::check_placement(const PlannedTopic& planned, const GatherLayout& l
                   planned.into, own, most));
 }
 
-bool Planner::note_table(const PlannedTopic& planned) {
+const Account* Planner::note_table(const PlannedTopic& planned) {
   Account* account = account_of(planned);
-  if (account == nullptr) return false;
-  if (planned.there.configs) account->is_table = is_table(planned.there);
+  if (account == nullptr) return nullptr;
+  if (planned.there.configs) {
+    account->is_table = is_table(planned.there);
+    const std::string kept_ms = account->is_table ? setting_of(planned.there, "delete.retention.ms") : "";
+    account->delete_retention_ms = parse_number<int64_t>(kept_ms).value_or(-1);
+  }
   const auto stored = stored_.topics.find(account_name(planned));
-  return stored != stored_.topics.end() && stored->second.is_table;
+  return stored != stored_.topics.end() && stored->second.is_table ? &stored->second : nullptr;
 }
 
 }  // namespace tributary::link

@@ -90,7 +90,7 @@ class Planner {
   void protect_history(const PlannedTopic& planned);
   void set_config(const std::string& topic, const std::string& name, const std::string& value);
   void check_placement(const PlannedTopic& planned, const GatherLayout& layout);
-  bool note_table(const PlannedTopic& planned);  // returns what the stored account says
+  const Account* note_table(const PlannedTopic& planned);  // returns the stored account if it is of a table
 
   bool has_accounts(const FlowDefinition& flow) const;
   AccountName account_name(const ChosenTopic& chosen) const;

@@ -22,10 +22,11 @@ class TombstoneWatchTest : public testing::Test {
     answer.high_watermark = answer.last_stable_offset = 100;
     answer.records = batch;
     answer.unknown_tags.add(wire::kCopyTag, tag);
-    watch.on_response({hour * kHourMs, hour * kHourMs});
-    return watch.has_missed(answer, next, kHourMs);
+    watch.on_response({hour * unit_ms, hour * unit_ms});
+    return watch.has_missed(answer, next, unit_ms);
   }
 
+  int64_t unit_ms = kHourMs;  // of `hour`, and of the retention
   TimestampMs complete_at = 0;
   TombstoneWatch watch{complete_at};
 };
@@ -35,6 +36,14 @@ TEST_F(TombstoneWatchTest, SilentSource_IsSuspectedOnlyForALateHole) {
   EXPECT_FALSE(has_missed(11, 6, 9));
   EXPECT_FALSE(has_missed(12, 10, 10));
   EXPECT_TRUE(has_missed(12, 11, 20));
+}
+
+TEST_F(TombstoneWatchTest, ShortRetention_CountsOnceTheFlowHasBegun) {
+  unit_ms = 1000;
+  EXPECT_FALSE(has_missed(10, 0, 5));
+  EXPECT_FALSE(has_missed(40, 6, 99));
+  watch.on_no_news(41'000, 100);
+  EXPECT_TRUE(has_missed(50, 100, 105));
 }
 
 TEST_F(TombstoneWatchTest, IdleTime_DoesNotCountIfTheFlowHasAll) {
