@@ -58,7 +58,9 @@ void ShareChecker::acknowledged(const Call& call, const Partition& partition, Er
     if (error != ErrorCode::kNone) continue;
     if (type == AckType::kAccept && !course.accepted)
       course.accepted = {call.session, call.broker, call.leader_epochs.at(partition), os::now()};
-    if (type == AckType::kAccept && os::now() < course.delivered_at + kLock) course.has_failed = false;
+    if (type == AckType::kAccept && call.session == course.delivered_to &&
+        os::now() < course.delivered_at + kLock)
+      course.has_failed = false;
     if (type == AckType::kRelease && course.count < delivery_limit && !course.held && !course.accepted &&
         !course.is_rejected && course.delivered_at < call.sent_at && course.accepts == 0)
       backlogs_.try_emplace(partition, Backlog{call.broker, os::now()});
@@ -87,6 +89,7 @@ void ShareChecker::delivered(const Call& call, const Delivery& delivery) {
   course.held = now;
   course.count = count;
   course.delivered_at = call.sent_at;
+  course.delivered_to = call.session;
   course.has_failed |= count == delivery_limit;
 }
 

@@ -42,6 +42,7 @@ class ShareChecker {
     int count = 0;
     int accepts = 0;  // that may have taken effect
     Nanos delivered_at = 0;
+    uint64_t delivered_to = 0;  // the session
     bool is_rejected = false;
     bool has_failed = false;  // its last attempt was not accepted in time
   };
