@@ -291,7 +291,7 @@ MINUTES = {
     # These shared the cores with other groups, and had most of their downloads and client builds in the cache.
     "process-faults": 19, "network-faults": 12, "operations": 20, "secured": 15, "cluster-links": 12, "queues": 4, "queue-clients": 15,
     "librdkafka-single": 8, "librdkafka-cluster": 16, "clients-single": 11, "clients-cluster": 12, "applications": 16,
-    "failures": 18, "object-stores": 27, "kafka-data": 11, "kafka-client-tests": 14, "kafka-tool-tests": 29, "kafka-streams-tests": 11,
+    "failures": 20, "object-stores": 27, "kafka-data": 11, "kafka-client-tests": 14, "kafka-tool-tests": 29, "kafka-streams-tests": 11,
     "kafka-semantics": 16, "kafka-mixed": 23, "kafka-mixed-secure": 24, "kafka-controllers": 9, "tiered-clients": 11, "observability": 13,
     "helm": 24, "helm-releases": 14, "dcos": 20, "saltstack": 19, "simulators": 7, "injected-bugs": 10,
 }

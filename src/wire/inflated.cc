@@ -4,51 +4,15 @@
 
 #include "codecs.h"
 #include "tributary/base/mapped_bytes.h"
-#include "tributary/base/mutex.h"
+#include "tributary/base/shared_budget.h"
 
 namespace tributary::wire {
 namespace {
 
 constexpr size_t kGrowth = 4;  // from one attempt to the next
 
-// Serves those that wait in the order of their arrival.
-class InflationBudget {
- public:
-  void set(size_t bytes) {
-    const Lock lock(mutex_);
-    total_ = bytes;
-    changed_.notify_all();
-  }
-  size_t used() {
-    const Lock lock(mutex_);
-    return used_;
-  }
-  void take(size_t bytes, bool waits) {
-    Lock lock(mutex_);
-    if (waits) {
-      const uint64_t ticket = arrived_++;
-      while (ticket != served_ || (used_ > 0 && used_ + bytes > total_)) changed_.wait(lock);
-      ++served_;
-      changed_.notify_all();
-    }
-    used_ += bytes;
-  }
-  void give_back(size_t bytes) {
-    const Lock lock(mutex_);
-    used_ -= bytes;
-    changed_.notify_all();
-  }
-
- private:
-  Mutex mutex_;
-  ConditionVariable changed_;
-  size_t total_ GUARDED_BY(mutex_) = 256 << 20;
-  size_t used_ GUARDED_BY(mutex_) = 0;
-  uint64_t arrived_ GUARDED_BY(mutex_) = 0, served_ GUARDED_BY(mutex_) = 0;
-};
-
-InflationBudget& budget() {
-  static InflationBudget of_process;
+SharedBudget& budget() {
+  static SharedBudget of_process(256 << 20);
   return of_process;
 }
 

@@ -4,12 +4,13 @@ import pathlib
 import subprocess
 from collections.abc import Callable
 
+from harness import ROOT
+
 from compare import floors, subjects
 from compare.hot_rows import catch_up_once, requests
 from compare.rows import GB, MILLION, THREE_AND_KAFKA, Figure, Row
 from compare.tls import TlsBroker
 from compare.warm_kafka import free_space
-from harness import ROOT
 
 PARTITIONS, PASSES = 16, 4
 BASELINE = "baseline"  # a figure: what it costs only to decompress or decrypt the same bytes

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <sys/socket.h>
 
-#include <atomic>
 #include <deque>
 #include <functional>
 #include <mutex>
@@ -69,7 +68,6 @@ class FakeServer {
   }
 
   std::string address() const { return fmt::format("127.0.0.1:{}", port_); }
-  void slow_down(std::chrono::milliseconds pause) { pause_ = pause; }  // for each 64 KiB of a request
   std::string url() const { return "http://" + address(); }
   std::vector<Recorded> requests() {
     const std::scoped_lock lock(mutex_);
@@ -97,7 +95,7 @@ class FakeServer {
     }
     ::shutdown(peer, SHUT_RDWR);
   }
-  std::optional<Recorded> receive(int peer, std::string& input) const {
+  static std::optional<Recorded> receive(int peer, std::string& input) {
     while (true) {
       const size_t end = input.find("\r\n\r\n");
       if (end != std::string::npos) {
@@ -113,7 +111,6 @@ class FakeServer {
       const ssize_t got = ::recv(peer, piece, sizeof piece, 0);
       if (got <= 0) return std::nullopt;
       input.append(piece, static_cast<size_t>(got));
-      std::this_thread::sleep_for(pause_.load());
     }
   }
   std::string record(Recorded request) {
@@ -124,7 +121,6 @@ class FakeServer {
 
   const Descriptor listener_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   uint16_t port_ = 0;
-  std::atomic<std::chrono::milliseconds> pause_{};
   std::deque<Descriptor> sockets_;
   std::deque<std::thread> threads_;  // the first one accepts
   std::mutex mutex_;
