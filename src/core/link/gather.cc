@@ -81,9 +81,9 @@ Result<GatherSource*> GatherPartition::add(SourceKey key, std::shared_ptr<const 
                                            key.topic, key.partition, key.cluster_id));
   at->second = std::make_unique<GatherSource>(home_, std::move(key), std::move(flow), counters);
   GatherSource& source = *at->second;
-  removed_.erase(source.key());
-  if (const SourcePosition* staged = home_.stage.last_of(source.key())) {
-    source.resume_from(staged->next, staged->epoch, staged->rewind, staged->done_until, staged->omitted);
+  const auto removed = removed_.extract(source.key());
+  if (const SourcePosition* last = removed ? &removed.mapped() : home_.stage.last_of(source.key())) {
+    source.resume_from(last->next, last->epoch, last->rewind, last->done_until, last->omitted);
   } else {
     put_back(source);
   }

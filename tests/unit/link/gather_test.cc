@@ -43,6 +43,19 @@ TEST_F(GatherTest, CompressedBacklog_IsTakenInTurnsAndLargeBatchesElsewhere) {
   EXPECT_THAT(keys(), ElementsAre("A", "C", "E", "G"));
 }
 
+// The source may trim what the flow has passed, as soon as that is reported.
+TEST_F(GatherTest, SourceThatIsAddedAgain_KeepsItsUnwrittenProgress) {
+  Source source;
+  source.append(batch_of("A"));
+  GatherSource& first = add("bids", capitals());
+  catch_up(source, first);
+  source.append(batch_of("b c"));
+  catch_up(source, first);
+  const SourceKey key = first.key();
+  gather_->remove(key);
+  EXPECT_EQ(add(key, capitals()).next(), 3);
+}
+
 TEST_F(GatherTest, Records_StandBehindTheirPosition) {
   Source source;
   source.append(batch_of("a b"));
