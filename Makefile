@@ -10,6 +10,7 @@ ONE_BROKER = examples/one-broker $(if $(CONFIG),--config $(CONFIG)) $(if $(PORT)
 PREFIX ?= /usr/local
 IS_PLAIN = $(filter 0,$(OPTIMIZE))
 PACKAGED = $(CURDIR)/build/$(if $(IS_PLAIN),hardened,optimized)
+export PATH := $(CURDIR)/build/cmake/cmake/data/bin:$(PATH)
 export ASAN_OPTIONS = detect_stack_use_after_return=1:strict_string_checks=1
 export UBSAN_OPTIONS = print_stacktrace=1
 export TSAN_OPTIONS = halt_on_error=1:exitcode=66:suppressions=$(CURDIR)/tests/tsan.supp
@@ -68,6 +69,7 @@ build: suite-tools    ## the programs, tests and benchmarks, in build/release
 	@$(BUILD) all
 
 hardened: tools    ## both programs, optimized throughout and hardened, in build/hardened/bin
+	@.ci/install llvm
 	@$(BUILD) --preset release tributaryd tributary
 
 install: hardened    ## copy those programs, manual pages, completions and the unit file to PREFIX (/usr/local), below DESTDIR
@@ -108,7 +110,7 @@ lint: build    ## structure, format, the console, new scripts, and clang-tidy fo
 
 format:    ## lay out all sources
 	@.ci/install format
-	@git ls-files '*.cc' '*.h' | xargs -r clang-format-19 -i
+	@git ls-files '*.cc' '*.h' | xargs -r clang-format-22 -i
 
 suite: $(if $(NAME),build,suite-tools)    ## the suite NAME, with OPTIONS for its program; without NAME, the list of suites
 	@set -f; tests/run $(NAME) -- $(OPTIONS)

@@ -30,8 +30,14 @@ function(tributary_compile target)
 endfunction()
 
 # A quick build compiles cold code with little inlining, which takes three quarters of the time. In other builds nothing is cold.
+# Clang would refuse the headers that were precompiled with -O2.
 if(TRIBUTARY_QUICK_BUILD)
-  set(TRIBUTARY_COLD $<$<CONFIG:RelWithDebInfo>:-O1> $<$<CXX_COMPILER_ID:Clang>:-mllvm=-inline-threshold=10>)
+  set(TRIBUTARY_COLD $<$<CONFIG:RelWithDebInfo>:-O1>)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    list(APPEND TRIBUTARY_COLD -mllvm=-inline-threshold=10 -Xclang=-fno-validate-pch)
+  else()
+    list(APPEND TRIBUTARY_COLD --param=early-inlining-insns=2 -fno-inline-functions-called-once -fno-tree-pta -fno-ipa-modref)
+  endif()
 endif()
 function(tributary_cold target)
   target_compile_options(${target} PRIVATE ${TRIBUTARY_COLD})
@@ -57,7 +63,8 @@ endfunction()
 # tributary_room(PATH [COLD] [FOLDERS ...] [ALONE ...] [TOGETHER ...] LINKS ... [COLD_FOLDERS ...]): the static library tributary_NAME
 # from src/PATH and its FOLDERS. NAME is the last part of PATH; the headers are in include/tributary/NAME. What is its own stands in
 # src/PATH/room.cmake. COLD, COLD_FOLDERS: see TRIBUTARY_COLD; with COLD_FOLDERS, the files in src/PATH itself are cold, too. ALONE: files
-# whose names would collide with those of others. TOGETHER: files that form a unit of their own, because they are slow to compile.
+# whose names would collide with those of others, or that GCC refuses in a unit (-Wsubobject-linkage). TOGETHER: files that form a unit of
+# their own, because they are slow to compile.
 function(tributary_room path)
   cmake_parse_arguments(ARG "COLD" "" "FOLDERS;ALONE;TOGETHER;LINKS;COLD_FOLDERS" ${ARGN})
   cmake_path(GET path FILENAME name)

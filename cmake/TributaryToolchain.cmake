@@ -27,7 +27,7 @@ endif()
 
 # Paths relative to the tree: results in the compiler cache fit every clone.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wold-style-cast -Wextra-semi -fno-omit-frame-pointer)
+add_compile_options(-Wall -Wextra -Wpedantic -Wnon-virtual-dtor -Wold-style-cast -Wextra-semi -fno-omit-frame-pointer)
 if(TRIBUTARY_WERROR)
   add_compile_options(-Werror)
 else() # to check format strings takes a fifteenth of the time to compile
@@ -39,12 +39,18 @@ endif()
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  add_compile_options(-Wthread-safety -fpch-instantiate-templates "SHELL:-Xclang -fno-pch-timestamp")
+  add_compile_options(-Wshadow -Wthread-safety -fpch-instantiate-templates "SHELL:-Xclang -fno-pch-timestamp")
   if(TRIBUTARY_QUICK_BUILD)
     # It takes a tenth of the time to compile to look for loops that can be vectorized.
     add_compile_options(-fno-vectorize)
     # Debug information has line numbers, but no inlined calls, which would take another tenth.
     set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -gline-directives-only")
+  endif()
+else()
+  # Initializers leave out members on purpose, and most uses of std::optional look uninitialized to GCC.
+  add_compile_options(-Wshadow=local -Wno-missing-field-initializers -Wno-maybe-uninitialized -fpch-preprocess)
+  if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64") # -O2 implies them, and code with -O1 shares its precompiled headers
+    add_compile_options(-munroll-only-small-loops -mvzeroupper)
   endif()
 endif()
 if(NOT TRIBUTARY_QUICK_BUILD)
@@ -85,6 +91,18 @@ endif()
 if(TRIBUTARY_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
+
+# The C++ library of a compiler that is not the system's goes with the programs, so that they also run on other machines.
+foreach(name libstdc++.so.6 libgcc_s.so.1)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${name} OUTPUT_VARIABLE path OUTPUT_STRIP_TRAILING_WHITESPACE)
+  file(REAL_PATH ${path} path)
+  if(EXISTS ${path} AND NOT path MATCHES "^(/usr)?/lib")
+    configure_file(${path} lib/tributary/${name} COPYONLY)
+    install(FILES ${CMAKE_BINARY_DIR}/lib/tributary/${name} DESTINATION lib/tributary)
+    set(CMAKE_INSTALL_RPATH $ORIGIN/../lib/tributary)
+    set(CMAKE_BUILD_WITH_INSTALL_RPATH ON)
+  endif()
+endforeach()
 
 # Boost.Asio's code that is no template, compiled once. After the flags: sanitizers have to see it.
 add_library(tributary_asio STATIC ${CMAKE_SOURCE_DIR}/cmake/asio.cc)

@@ -3,6 +3,7 @@
 #   docker run -p 9092:9092 -p 9644:9644 -v tributary:/var/lib/tributary tributary:0.3.0
 # The build runs `make optimized`. If you have done that on Debian 12, --build-arg PROGRAMS=build/optimized saves the time.
 # PROGRAMS=build/release/bin takes the programs of `make run`, which are not hardened and only partly optimized.
+# If the programs' compiler has its own C++ library, the image gets that too.
 # Mesos pulls only Docker's format: use `buildah bud --format docker`, or add --provenance=false --output type=image,oci-mediatypes=false.
 # Clients on other machines need its address: add -e HOST=ADDRESS. The console and metrics on port 9644 need a login: add
 # --env-file FILE, with ADMIN_VIEWERS=NAME:PASSWORD and ADMIN_OPERATORS=NAME:PASSWORD in it.
@@ -12,10 +13,12 @@ RUN apt-get update && apt-get install -y --no-install-recommends binutils
 ARG PROGRAMS=""
 WORKDIR /source
 COPY .ci/install .ci/
+COPY cmake/find-compiler cmake/
 RUN [ -n "$PROGRAMS" ] || .ci/install llvm
 COPY . .
 RUN if [ -z "$PROGRAMS" ]; then rm -rf build && make optimized; fi \
- && cd "${PROGRAMS:-build/optimized}" && install -D --strip -t /programs tributaryd tributary
+ && cd "${PROGRAMS:-build/optimized}" && install -D --strip -t /programs tributaryd tributary \
+ && mkdir /libraries && for own in lib/tributary ../lib/tributary; do [ ! -d $own ] || install --strip -t /libraries $own/* || exit; done
 
 FROM debian:bookworm-slim
 RUN apt-get update \
@@ -39,6 +42,7 @@ RUN for script in /etc/kafka/docker/run /etc/kafka/docker/launch /etc/confluent/
 COPY docker/entrypoint /usr/local/bin/tributary-entrypoint
 COPY docker/kafka-storage /usr/local/bin/
 COPY --from=programs /programs/ /usr/local/bin/
+COPY --from=programs /libraries/ /usr/local/lib/tributary/
 COPY config/one-node.yaml config/dcos.yaml config/closed.yaml /etc/tributary/
 COPY packaging/debian/copyright /usr/share/doc/tributary/
 # A number, so that Kubernetes can tell that it is not root.

@@ -4,6 +4,9 @@ if(NOT TARGET GTest::gmock)
   message(FATAL_ERROR "The tests need GoogleTest and GoogleMock (libgtest-dev, libgmock-dev). Install both, or pass -DBUILD_TESTING=OFF.")
 endif()
 
+# A fixture is in an unnamed namespace of its file, which GCC takes for a header because a unit includes it.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+
 # What `make test` builds. The benchmarks, the fuzz targets and the helpers of the suites are not in it.
 add_custom_target(tested DEPENDS tributaryd tributary)
 function(tributary_test name program)
@@ -16,6 +19,8 @@ if(TRIBUTARY_SANITIZE) # each process needs more CPU and memory
   set(shards 3)
 endif()
 file(GLOB rooms RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/unit CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/*)
+list(PREPEND rooms base) # the others share its precompiled headers, so it must define no macro that they lack
+list(REMOVE_DUPLICATES rooms)
 foreach(room ${rooms})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS unit/${room}/*.cc)
   if(NOT sources)
@@ -25,6 +30,7 @@ foreach(room ${rooms})
   tributary_compile(${room}_tests ${sources})
   # Tests spend their time in the rooms' code, and their own takes three times as long to compile with optimization.
   target_compile_options(${room}_tests PRIVATE -O0)
+  target_compile_options(${room}_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-dangling-else>) # GoogleTest's macros contain an else
   get_target_property(home tributary_${room} TRIBUTARY_HOME)
   target_link_libraries(${room}_tests PRIVATE tributary_${room} GTest::gtest GTest::gmock GTest::gtest_main)
   target_include_directories(${room}_tests PRIVATE ${CMAKE_SOURCE_DIR}/src ${home} ${CMAKE_CURRENT_SOURCE_DIR} unit/${room})

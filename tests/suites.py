@@ -264,7 +264,7 @@ GROUPS = {
         Suite("optimized-package", 3600,
               "make package && TRIBUTARYD=$PWD/build/optimized/bin/tributaryd tests/system/brokers/kill-under-load"),
     ],
-    "hardened": [Suite("release-preset", 4800, "cmake --preset release && cmake --build --preset release && ctest --preset release")],
+    "hardened": [Suite("release-preset", 4800, "cmake/build --preset release all && ctest --preset release", "llvm")],
     "helm": [
         Suite("charts", 300, "tests/deploy/kubernetes/charts"),
         Suite("kubernetes-main", 1800, f"tests/deploy/kubernetes/run --without {OTHER_RELEASES}", "machines namespaces"),

@@ -49,15 +49,26 @@ jobs:
           fetch-depth: 0 # the linters and the upgrade tests read the history
       - uses: actions/setup-go@v5
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: dtolnay/rust-toolchain@stable
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Install the tools that are too old in Debian
+        run: |
+          micromamba create --yes --prefix /opt/tools --channel conda-forge python="$(cat .python-version)" cmake=4.4
+          echo /opt/tools/bin >> "$GITHUB_PATH"
       - uses: actions/cache@v4
         with:
           path: /var/cache/ccache

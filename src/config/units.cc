@@ -17,14 +17,14 @@ constexpr int64_t kKibi = 1024;
 constexpr int64_t kKilo = 1000;
 constexpr Suffix kSizes[] = {{"B", 1},
                              {"KiB", kKibi},
-                             {"MiB", kKibi* kKibi},
-                             {"GiB", kKibi* kKibi* kKibi},
-                             {"TiB", kKibi* kKibi* kKibi* kKibi},
+                             {"MiB", kKibi * kKibi},
+                             {"GiB", kKibi * kKibi * kKibi},
+                             {"TiB", kKibi * kKibi * kKibi * kKibi},
                              {"kB", kKilo},
                              {"KB", kKilo},
-                             {"MB", kKilo* kKilo},
-                             {"GB", kKilo* kKilo* kKilo},
-                             {"TB", kKilo* kKilo* kKilo* kKilo}};
+                             {"MB", kKilo * kKilo},
+                             {"GB", kKilo * kKilo * kKilo},
+                             {"TB", kKilo * kKilo * kKilo * kKilo}};
 constexpr int64_t kSecond = 1000;
 constexpr int64_t kMinute = 60 * kSecond;
 constexpr int64_t kHour = 60 * kMinute;

@@ -12,11 +12,11 @@ import unittest
 
 from harness import ROOT
 
-PROJECT = """cmake_minimum_required(VERSION 3.25)
-find_program(CMAKE_CXX_COMPILER NAMES first++ clang++-19 clang++-18)
+PROJECT = """cmake_minimum_required(VERSION 4.4)
+find_program(CMAKE_CXX_COMPILER NAMES first++ g++ clang++-22)
 project(tiny CXX)
 set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/cmake/launch-compiler)
-add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
+add_compile_options("$<IF:$<CXX_COMPILER_ID:Clang>,-Xclang=-fno-pch-timestamp,-fpch-preprocess>")
 include_directories(SYSTEM $ENV{SYSTEM})
 add_executable(tributaryd main.cc)
 target_precompile_headers(tributaryd PRIVATE <precompiled.h>)
@@ -57,7 +57,7 @@ class Build(Machine):
         (self.tree / "main.cc").write_text("#include <plain.h>\nint main() { return PRECOMPILED + PLAIN; }\n")
         self.install("precompiled.h", "#define PRECOMPILED 1\n")
         self.install("plain.h", "#define PLAIN 10\n")
-        self.compiler = f'#!/bin/sh\nexec {shutil.which("clang++-19") or "clang++-18"} "$@"\n'
+        self.compiler = f'#!/bin/sh\nexec {self.call("cmake/find-compiler").strip()} "$@"\n'
         self.install("first++", self.compiler)
         self.built = self.build(11)
 
@@ -114,12 +114,27 @@ class Packages(Machine):
         return (self.system / "apt.txt").read_text()
 
     def test_complete_machine_needs_no_apt(self) -> None:
-        self.has("clang-18 installed amd64", without="clang")
+        self.has("libboost1.83-dev installed amd64", without="libboost")
         self.assertEqual(self.calls_of_apt(), "")
 
     def test_unusable_packages_do_not_count(self) -> None:
-        self.has("clang installed amd64", "libssl-dev installed i386", "libgmock-dev unpacked amd64", without="clang|libssl|libgmock")
-        self.assertRegex(self.calls_of_apt(), r"--no-remove \S+ clang-19 libssl-dev libgmock-dev\n$")
+        self.has("libssl-dev installed i386", "libgmock-dev unpacked amd64", without="libssl|libgmock")
+        self.assertRegex(self.calls_of_apt(), r"--no-remove \S+ libssl-dev libgmock-dev\n$")
+
+    def test_old_compiler_is_passed_over(self) -> None:
+        for name, version in ("g++", "12"), ("g++-16", "16.2.0"), ("clang++-22", "22.1.8"):
+            self.install(name, f"#!/bin/sh\necho {version}\n")
+        self.assertEqual(self.call("cmake/find-compiler"), f"{self.system}/g++-16\n")
+        self.install("g++-16", "#!/bin/sh\nexit 127\n")
+        self.assertEqual(self.call("cmake/find-compiler"), f"{self.system}/clang++-22\n")
+
+    def test_old_tools_are_named(self) -> None:
+        self.has()
+        self.install("cargo", "#!/bin/sh\necho cargo 1.99.0\n")
+        self.assertIn("Rust 1.100 or later is needed", self.call(".ci/install", "rust", status=1))
+        self.install("cmake", "#!/bin/sh\necho cmake version 3.25.1\n")
+        self.install("python3", "#!/bin/sh\nexit 1\n")
+        self.assertIn("CMake 4.4 or later is needed", self.call(".ci/install", status=1))
 
     def test_older_boost_stays_installed(self) -> None:
         self.has("libboost-dev installed amd64", "libboost1.74-dev installed amd64", without="libboost")

@@ -10,11 +10,11 @@ from collections.abc import Sequence
 from harness.libraries import CACHE, installed, locked, run
 from harness.maven import fetch_jars
 
-PYTHON = ["confluent-kafka==2.16.1", "kafka-python==3.0.12", "aiokafka==0.14.0",
-          "cramjam==2.15.1", "lz4==4.4.5", "python-snappy==0.7.3", "zstandard==0.26.0"]
-NODE = {"kafkajs": ["kafkajs@2.2.4", "kafkajs-snappy@1.1.0"], "confluent-js": ["@confluentinc/kafka-javascript@1.10.1"]}
-GO = ["github.com/IBM/sarama@v1.61.1", "github.com/segmentio/kafka-go@v0.4.51", "github.com/twmb/franz-go/pkg/kadm@v1.19.0",
-      "github.com/twmb/franz-go/pkg/kgo@v1.22.2", "github.com/twmb/franz-go/pkg/sasl/scram@v1.22.2"]
+PYTHON = ["confluent-kafka==2.16.2", "kafka-python==3.0.13", "aiokafka==0.15.0",
+          "cramjam==2.16.0", "lz4==4.4.5", "python-snappy==0.7.3", "zstandard==0.26.0"]
+NODE = {"kafkajs": ["kafkajs@2.2.4", "kafkajs-snappy@1.1.0"], "confluent-js": ["@confluentinc/kafka-javascript@1.11.1"]}
+GO = ["github.com/IBM/sarama@v1.63.0", "github.com/segmentio/kafka-go@v0.4.51", "github.com/twmb/franz-go/pkg/kadm@v1.20.1",
+      "github.com/twmb/franz-go/pkg/kgo@v1.22.6", "github.com/twmb/franz-go/pkg/sasl/scram@v1.22.6"]
 
 Command = list[str | pathlib.Path]
 

@@ -24,7 +24,7 @@ def jars() -> pathlib.Path:
     if missing := [tool for tool in ("java", "mvn") if not shutil.which(tool)]:
         raise Failure(f"{' and '.join(missing)} not found: run .ci/install java")
     kafka = [("org.apache.kafka", name, VERSION) for name in ("kafka_2.13", "kafka-tools")]
-    logging = [("org.apache.logging.log4j", f"log4j-{name}", "2.25.1") for name in ("api", "core", "slf4j-impl", "1.2-api")]
+    logging = [("org.apache.logging.log4j", f"log4j-{name}", "2.26.1") for name in ("api", "core", "slf4j-impl", "1.2-api")]
     return fetch_jars(f"tributary-kafka-{VERSION}", kafka + logging)
 
 

@@ -13,7 +13,7 @@ from harness.clusters import OURS, Cluster, until
 from harness.maven import fetch_jars
 
 OLDER = {"connect-file", "connect-mirror", "kafka-shell"}  # their jars of Kafka 4.4.0 are not to be had
-LOGGING = [("org.apache.logging.log4j", f"log4j-{name}", "2.25.1") for name in ("api", "core", "slf4j-impl")]
+LOGGING = [("org.apache.logging.log4j", f"log4j-{name}", "2.26.1") for name in ("api", "core", "slf4j-impl")]
 PATIENCE = 180
 
 

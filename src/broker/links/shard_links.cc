@@ -166,7 +166,7 @@ SourceFetch& ShardLink::lane_of(Copy& copy, const link::ReadRoute& route, bool i
   const link::FlowDefinition& flow = work_->link->flows[copy.feed.flow];
   // The source applies the filter as it stands. Which of the tombstones count is decided here.
   const std::string filter = !copy.feed.keeps_tombstones ? flow.filter
-                             : copy.feed.is_table        ? std::string(link::kTableFilterPrefix) + flow.filter
+                             : copy.feed.is_table ? std::string(link::kTableFilterPrefix) + flow.filter
                                                   : fmt::format("({}) or not value exists", flow.filter);
   const SourceFetch::Way way{route.broker, route.tells_rack, isolation, filter, flow.archive, is_behind};
   for (size_t number = spread % connections;; number += connections) {

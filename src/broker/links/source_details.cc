@@ -69,7 +69,7 @@ Offset trimmed_in(const wire::ListOffsetsResponse::ListOffsetsPartitionResponse&
 // Removes some topics from the end of the list, and returns them.
 std::vector<std::string> take_some(std::vector<std::string>& topics) {
   const auto from = topics.end() - static_cast<ptrdiff_t>(std::min(topics.size(), kMostTopicsAtOnce));
-  std::vector<std::string> some(std::move_iterator(from), std::move_iterator(topics.end()));
+  std::vector<std::string> some(std::make_move_iterator(from), std::make_move_iterator(topics.end()));
   topics.erase(from, topics.end());
   return some;
 }

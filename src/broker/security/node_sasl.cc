@@ -12,7 +12,6 @@
 #include "tributary/control/delegation_tokens.h"
 
 namespace tributary::broker {
-namespace {
 
 // The node's login at one listener. A reload may give it another password.
 class ReloadedClient final : public sasl::Client {
@@ -92,6 +91,8 @@ class ReloadedClient final : public sasl::Client {
   mutable Mutex mutex_;
   OwnLogin login_ GUARDED_BY(mutex_);
 };
+
+namespace {
 
 bool has_lost_logins(const control::Image& before, const control::Image& after) {
   bool has = false;

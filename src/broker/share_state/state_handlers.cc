@@ -8,7 +8,6 @@
 #include "tributary/base/countdown.h"
 
 namespace tributary::broker {
-namespace {
 
 // A response while the coordinators answer. Its partitions keep their addresses.
 template <typename Response>
@@ -31,8 +30,6 @@ struct StateResponse {
   std::forward_list<std::string> messages;
   Countdown left{1};  // the handler itself
 };
-
-}  // namespace
 
 template <share::Verb kVerb>
 void serve_share_state(RequestPtr request, const typename StateApi<kVerb>::Request& message) {

@@ -176,8 +176,8 @@ class JsonWalk {
       return std::isfinite(static_cast<Number>(value));
     if (exact)
       return exact->find_first_of(".eE") != std::string_view::npos || fmt::format("{:.0f}", value) == *exact;
-    if (json.is_int64()) return static_cast<__int128>(value) == json.get_int64().value_unsafe();
-    return !json.is_uint64() || static_cast<__int128>(value) == json.get_uint64().value_unsafe();
+    if (json.is_int64()) return static_cast<__int128_t>(value) == json.get_int64().value_unsafe();
+    return !json.is_uint64() || static_cast<__int128_t>(value) == json.get_uint64().value_unsafe();
   }
 
   bool put_text(const element& json, JsonForm form) {

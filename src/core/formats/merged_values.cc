@@ -188,7 +188,7 @@ class ValueConversion {
     if (from == Kind::kInt && value != static_cast<int32_t>(value)) return false;
     if (to.kind == Kind::kDouble)
       return put_double(static_cast<double>(value)) &&
-             static_cast<__int128>(static_cast<double>(value)) == value;
+             static_cast<__int128_t>(static_cast<double>(value)) == value;
     out_.append_long(value);
     return to.logical != Logical::kTimeOfDay || (value >= 0 && value < units_per_day(to.scale));
   }

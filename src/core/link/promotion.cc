@@ -71,7 +71,7 @@ void end_step(MirrorTopic& mirror, bool exists) {
 // The records of the transactions that the mirror has aborted do not count as copied.
 void note_departure(MirrorTopic::FormerSource& source, const std::string& name, std::vector<Offset> ends,
                     const LeadersEnds& aborted) {
-  for (int32_t partition = 0; Offset & end : ends) {
+  for (int32_t partition = 0; Offset& end : ends) {
     if (const auto some = aborted.find({name, partition}); some != aborted.end()) end -= some->second;
     if (const auto shifts = source.shifts.find(partition++); shifts != source.shifts.end())
       end = shifts->second.there(end);

@@ -238,7 +238,7 @@ bool Partition::synced_up_to(Offset offset) const {
 
 // A failed sync ends all waits. A successful one ends only the waits that it reached.
 void Partition::answer_synced(const Status& status) {
-  for (auto waiting = std::exchange(awaiting_sync_, {}); SyncWaiter & one : waiting) {
+  for (auto waiting = std::exchange(awaiting_sync_, {}); SyncWaiter& one : waiting) {
     if (status && !synced_up_to(one.up_to)) {
       awaiting_sync_.push_back(std::move(one));
     } else {
@@ -339,7 +339,7 @@ void Partition::fail_deletions(ErrorCode error) {
 }
 
 void Partition::fail_all(std::deque<Waiting>& waiting, ErrorCode error) {
-  for (auto failed = std::exchange(waiting, {}); Waiting & one : failed) {
+  for (auto failed = std::exchange(waiting, {}); Waiting& one : failed) {
     if (one.observer) one.observer->on_append_done(one.slot, error, {});
   }
 }

@@ -71,7 +71,7 @@ void Partition::leave_role() {
   asked_start_ = expired_until_ = urgently_expired_until_ = 0;
   acknowledged_alone_ = 0;
   fail_all(uncommitted_, ErrorCode::kNotLeaderOrFollower);
-  for (auto waiting = std::exchange(awaiting_sync_, {}); SyncWaiter & one : waiting) {
+  for (auto waiting = std::exchange(awaiting_sync_, {}); SyncWaiter& one : waiting) {
     if (one.as_leader) {
       one.done(fail(Errc::kNotFound, "this replica is no longer the leader"));
     } else {

@@ -62,7 +62,7 @@ def _pause_image() -> image.Image:
 
     def make(folder: Path) -> None:
         folder.mkdir()
-        run("clang-19", "-static", "-xc", "-", "-o", folder / "pause", input=source)
+        run("gcc", "-static", "-xc", "-", "-o", folder / "pause", input=source)
         (folder / "Dockerfile").write_text('FROM scratch\nCOPY pause /\nENTRYPOINT ["/pause"]\n')
     folder = cache.cached("pause", [source], make)
     return image.build(PAUSE, folder / "Dockerfile", {"pause": folder / "pause"})

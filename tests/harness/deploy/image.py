@@ -96,6 +96,7 @@ def tributary() -> Image:
     copied = " ".join(re.findall(r"^COPY (?!--from|\. )(.+) \S+$", DOCKERFILE.read_text(), re.MULTILINE)).split()
     context = {path: ROOT / path for path in (".dockerignore", *copied)}
     context |= {f"build/release/bin/{program}": BIN / program for program in ("tributary", "tributaryd")}
+    context |= {f"build/release/lib/tributary/{library.name}": library for library in BIN.parent.glob("lib/tributary/*")}
     return build(f"localhost/tributary:{VERSION}", DOCKERFILE, context, {"PROGRAMS": "build/release/bin"})
 
 

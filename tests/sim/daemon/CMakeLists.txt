@@ -28,10 +28,9 @@ target_link_libraries(daemon_scenarios PUBLIC daemon_world)
 
 target_compile_options(daemon_scenarios PRIVATE -O0) # they spend their time in the daemon
 target_precompile_headers(daemon_scenarios PRIVATE <src/pch.h>)
-foreach(target daemon_main daemon_world)
-  tributary_cold(${target})
-  tributary_precompiled(${target})
-endforeach()
+tributary_cold(daemon_main)
+tributary_cold(daemon_world)
+tributary_precompiled(daemon_world)
 
 add_executable(daemon_sim)
 target_link_libraries(daemon_sim PRIVATE daemon_os daemon_main daemon_world daemon_scenarios)

@@ -14,7 +14,7 @@ from harness.processes import Daemon
 from harness.waiting import PATIENCE, Failure
 
 PORT = 27092  # of a single node; the next two are its admin port and its schema registry
-PIP = ["confluent-kafka==2.16.1"]
+PIP = ["confluent-kafka==2.16.2"]
 
 # The data gets older with every day, so offsets must not expire, and retention must not begin during a run.
 SINGLE_NODE = """\

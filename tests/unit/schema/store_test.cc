@@ -151,7 +151,8 @@ TEST_F(StoreTest, OverlappingIds_AreChosenByTheTopicOrRefused) {
   call.copy_from("us", us);
   call.site.origins_of = [](std::string_view topic) -> std::vector<Origin> {
     if (topic == "us.bids") return {{"us", "bids"}};
-    return topic == "bids" ? std::vector<Origin>{{"eu", ""}, {"us", ""}, {}} : std::vector<Origin>();
+    if (topic == "bids") return {{"eu", ""}, {"us", ""}, {}};
+    return {};
   };
   EXPECT_EQ(first_field("1"), "own");
   EXPECT_EQ(first_field("1?subject=own-value"), "own");

@@ -109,7 +109,7 @@ TEST(Reader, NullWhereNoneMayBe_Fails) {
 
 TEST(Reader, NegativeLengthOtherThanNull_Fails) {
   const auto data = bytes({0xff, 0xff, 0xff, 0xfe});
-  Reader string(std::span(data).subspan(2)), blob(data), array(data);
+  Reader string(std::span{data}.subspan(2)), blob(data), array(data);
   string.read_nullable_string(false);
   blob.read_nullable_bytes(false);
   array.read_nullable_array_size(false, 1);

@@ -43,7 +43,7 @@ class OffsetMap {
 
   OffsetMap() = default;
   size_t home(const KeyHash& hash) const {
-    return static_cast<size_t>((static_cast<unsigned __int128>(hash.low) * slots_) >> 64);
+    return static_cast<size_t>((static_cast<__uint128_t>(hash.low) * slots_) >> 64);
   }
   size_t find(const KeyHash& hash) const;
 

@@ -52,7 +52,8 @@ size_t chunk_of(const void* object) {
   return chunk < chunks_taken ? (shelf_of_chunk[chunk] + 1U) * kStep : of_library(object);
 }
 
-[[maybe_unused]] void give_back(void* object) {
+// If it is inlined, GCC takes its free() for a mismatch with operator new.
+[[maybe_unused, gnu::noinline]] void give_back(void* object) {
   const size_t chunk = chunk_of(object);
   if (chunk >= chunks_taken) return std::free(object);
   *static_cast<void**>(object) = std::exchange(shelves[shelf_of_chunk[chunk]].freed, object);

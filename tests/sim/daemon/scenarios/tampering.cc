@@ -157,7 +157,10 @@ class Tampering {
     if (health) found("health lies", "healthy, but writes stand still");
     int one = 0, other = 0;
     std::string down;
-    if (RE2::PartialMatch(health.errors, R"(cluster: node (\d) does not \w+ node (\d))", &one, &other)) {
+    if (RE2::PartialMatch(
+            health.errors,
+            R"(cluster: node (\d) (?:does not \w+|cannot open new connections to) (?:node|broker) (\d))",
+            &one, &other)) {
       if (touched_.contains(one) || touched_.contains(other)) return;
     } else if (RE2::PartialMatch(health.errors,
                                  R"(cluster: (?:the )?brokers? ([\d,]+) do(?:es)? not respond)", &down)) {
