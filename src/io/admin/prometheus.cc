@@ -5,6 +5,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -77,12 +78,7 @@ double open_descriptors() {
   return count;
 }
 
-double start_time_seconds() {
-  std::error_code error;
-  const auto made = std::filesystem::last_write_time("/proc/self", error);
-  const auto wall = std::chrono::file_clock::to_sys(made);
-  return std::chrono::duration<double>(wall.time_since_epoch()).count();
-}
+const std::time_t kStarted = std::time(nullptr);  // before main()
 
 }  // namespace
 
@@ -93,7 +89,6 @@ std::string render_metrics(const std::function<void(MetricSink&)>& collect) {
 }
 
 void collect_process(MetricSink& sink) {
-  static const double started = start_time_seconds();
   rusage usage{};
   getrusage(RUSAGE_SELF, &usage);
   const auto seconds = [](const timeval& t) {
@@ -108,7 +103,7 @@ void collect_process(MetricSink& sink) {
   sink.gauge("process_max_fds", "Maximum number of open file descriptors.", {},
              static_cast<double>(limit.rlim_cur));
   sink.gauge("process_start_time_seconds", "Start of the process, seconds since the Unix epoch.", {},
-             started);
+             static_cast<double>(kStarted));
 }
 
 }  // namespace tributary::admin
