@@ -221,6 +221,23 @@ void follower_loses_a_compacted_segment(Site& site) {
   site.expect_records("orders", kNumbers);
 }
 
+// The cleaner has not seen the new copy, so an empty segment there is a loss.
+void follower_copies_a_compacted_log_again(Site& site) {
+  site.settings["log.cleaner.backoff.ms"] = "100";
+  form(site, "-c cleanup.policy=compact -c min.cleanable.dirty.ratio=0");
+  site.produce_with_keys("orders", kNumbers);
+  const Files files = site.files(5);
+  const Offset active = base_offset(files.segment("orders-0", -1));
+  EVENTUALLY(has(files.read("cleaner-offset-checkpoint"), fmt::format("orders 0 {}", active)));
+  site.tool("topic alter-config orders --set min.compaction.lag.ms=3600000");
+  site.stop({5});
+  for (const std::string& segment : files.glob("orders-0/*.log")) files.remove(segment);
+  site.form({5});
+  site.place("orders", {5, 4});
+  site.expect_records("orders", kNumbers);
+  EXPECT(has(files.read("cleaner-offset-checkpoint"), "orders 0 0\n"));
+}
+
 const Subject kSubject(
     "last-copy",
     {SCENARIO(two_of_three_logs_lack_a_segment), SCENARIO(leader_alone_commits_nothing),
@@ -228,7 +245,8 @@ const Subject kSubject(
      SCENARIO(indexes_deleted_and_epochs_rolled_back), SCENARIO(compacted_log_loses_a_middle_segment),
      SCENARIO(cleaner_has_written_what_is_lost), SCENARIO(longest_log_lacks_a_middle_segment),
      SCENARIO(longest_log_lacks_its_first_segment), SCENARIO(both_logs_lack_a_segment),
-     SCENARIO(directory_with_the_last_records_is_put_back), SCENARIO(follower_loses_a_compacted_segment)});
+     SCENARIO(directory_with_the_last_records_is_put_back), SCENARIO(follower_loses_a_compacted_segment),
+     SCENARIO(follower_copies_a_compacted_log_again)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::last_copy
