@@ -412,6 +412,9 @@ class Log {
   // the caller writes the offset to the cleaner's checkpoint before setting it here.
   Offset first_dirty_offset() const;
   void set_first_dirty_offset(Offset offset);
+  // Returns the lowest offset at which the log was truncated since the last call. The cleaner's checkpoint
+  // must be lowered to it before the next note_checkpointed(), or new records would pass for compacted.
+  std::optional<Offset> take_lowest_cut();
   const RemovedTombstones& removed_tombstones() const;
   void note_removed_tombstones(Offset below);  // by the cleaner of the log that this one copies
   // Below this offset, a cleaner has removed tombstones or markers while the topic was not archived. Unlike

@@ -1,5 +1,7 @@
 #include "partitions/offset_checkpoints.h"
 
+#include <ranges>
+
 #include "partitions/log_cleaner.h"
 #include "partitions/log_dir_failures.h"
 #include "partitions/partition_manager.h"
@@ -43,8 +45,9 @@ struct OffsetCheckpoints::Offsets {
 };
 
 struct OffsetCheckpoints::Round {
-  AllOffsets all;        // each shard sets its own
-  SharedCountdown left;  // shards that have not done their part
+  AllOffsets all;          // each shard sets its own
+  std::vector<Cuts> cuts;  // the same
+  SharedCountdown left;    // shards that have not done their part
   std::vector<Waiter> served;
   std::vector<const LogDirectory*> failed;
   std::atomic<uint64_t> bytes{0};  // of all logs
@@ -82,6 +85,7 @@ void OffsetCheckpoints::next_round() {
   auto round = std::make_shared<Round>();
   round->served = std::exchange(awaiting_, {});
   round->all.resize(node_.shards.size());
+  round->cuts.resize(node_.shards.size());
   round->left.add(node_.shards.size());
   known_.resize(node_.shards.size());
   for (auto& shard : node_.shards) {
@@ -89,6 +93,7 @@ void OffsetCheckpoints::next_round() {
       ShardOffsets& known = known_[shard.index()];
       if (!known || !absent_.of(shard.index()).empty() || !are_current(*known, shard)) known = collect(shard);
       round->all[shard.index()] = known;
+      round->cuts[shard.index()] = take_cuts(shard);
       shard.for_each_partition(
           [&](const replica::Partition& partition) { round->bytes += partition.log().size_bytes(); });
       if (round->left.finish_one()) net::post(node_.disk_pool, [this, round] { write_round(round); });
@@ -124,10 +129,10 @@ OffsetCheckpoints::ShardOffsets OffsetCheckpoints::collect(Shard& shard) const {
 
 void OffsetCheckpoints::write_round(const std::shared_ptr<Round>& round) {
   const Lock lock(writing_);
+  write_cleaner_checkpoints(round->cuts);
   if (finished_) return;
   TRIBUTARY_ASSERT(std::ranges::count(round->all, nullptr) == 0,
                    "the logs of a shard would lose their checkpoints");
-  write_forgotten();
   measure_disks(*round);
   const int64_t now_ns = node_.clock.monotonic_ns();
   if (written_ == round->all && now_ns - written_ns_ < kLongestRestNs) return end_round(round, {});
@@ -147,7 +152,19 @@ void OffsetCheckpoints::measure_disks(Round& round) const {
   round.space = control::count_space(service_.manager->file_system(), paths);
 }
 
-void OffsetCheckpoints::write_forgotten() const {
+OffsetCheckpoints::Cuts OffsetCheckpoints::take_cuts(Shard& shard) {
+  Cuts cuts;
+  shard.for_each_partition([&](replica::Partition& partition) {
+    if (const auto offset = partition.log().take_lowest_cut()) cuts.emplace_back(partition.name(), *offset);
+  });
+  return cuts;
+}
+
+// After a restart, what was appended after a truncation would pass for compacted, and a loss there would go
+// unnoticed.
+void OffsetCheckpoints::write_cleaner_checkpoints(const std::vector<Cuts>& cuts) const {
+  for (const auto& [log, offset] : cuts | std::views::join)
+    service_.cleaner->checkpoints().lower(log, offset);
   for (size_t i = 0; i < directories_.size(); ++i) {
     if (service_.log_dir_failures->has_failed(i)) continue;
     if (Status written = service_.cleaner->checkpoints().write_forgotten(i); !written)
@@ -221,7 +238,12 @@ Status OffsetCheckpoints::finish(bool whole) {
   const Lock lock(writing_);
   finished_ = true;
   AllOffsets all;
-  for (auto& shard : node_.shards) all.push_back(collect(*shard));
+  std::vector<Cuts> cuts;
+  for (auto& shard : node_.shards) {
+    all.push_back(collect(*shard));
+    cuts.push_back(take_cuts(*shard));
+  }
+  if (whole) write_cleaner_checkpoints(cuts);
   for (size_t i = 0; i < directories_.size(); ++i) {
     if (service_.log_dir_failures->has_failed(i)) continue;
     const auto& directory = directories_[i];

@@ -43,11 +43,13 @@ class OffsetCheckpoints {
   struct Round;
   using ShardOffsets = std::shared_ptr<const std::vector<Offsets>>;
   using AllOffsets = std::vector<ShardOffsets>;  // of each shard
+  using Cuts = std::vector<std::pair<storage::TopicPartition, Offset>>;
 
   void next_round();
   void write_round(const std::shared_ptr<Round>& round);
   void measure_disks(Round& round) const;
-  void write_forgotten() const;
+  static Cuts take_cuts(Shard& shard);
+  void write_cleaner_checkpoints(const std::vector<Cuts>& cuts) const;
   Status write_all(Round& round) const;
   void tell_shards(const std::shared_ptr<Round>& round, const Status& outcome);
   void end_round(const std::shared_ptr<Round>& round, const Status& outcome);

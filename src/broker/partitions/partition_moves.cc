@@ -117,10 +117,8 @@ void PartitionManager::replace_log(const Key& key, size_t directory, Swap swap,
 
 void PartitionManager::borrow_log(const Key& key, std::function<void(Log&)> work,
                                   std::function<void()> done) {
-  auto in_place = [this, work = std::move(work)](Log& log) {
+  auto in_place = [work = std::move(work)](Log& log) {
     work(log);
-    // After a restart, the cleaner would take what is appended behind a truncation for compacted.
-    service_.cleaner->checkpoints().lower(log.name(), log.first_dirty_offset());
     return storage::FutureLog::Promoted{fail(Errc::kCancelled, "the log stays in its directory"), {}, true};
   };
   replace_log(key, 0, std::move(in_place), [done = std::move(done)](const Status&) { done(); });

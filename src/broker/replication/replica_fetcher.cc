@@ -3,7 +3,6 @@
 #include <array>
 
 #include "controller/quorum_node.h"
-#include "partitions/log_cleaner.h"
 #include "partitions/partition_manager.h"
 #include "replication/shard_replicas.h"
 #include "shard/shard.h"
@@ -227,11 +226,7 @@ void ReplicaFetcher::truncate(const Key& key, Partition& partition, const FetchA
     return shard_.replicas().truncations().continue_on_disk_pool(partition, action,
                                                                  if_still_here(key, refused));
   }
-  const Status done = partition.truncate(action);
-  // After a restart, what is copied again would pass for compacted, and a loss there would go unnoticed.
-  if (const storage::Log& log = partition.log(); log.end_offset() < before)
-    shard_.replicas().partitions().cleaner->checkpoints().lower(log.name(), log.first_dirty_offset());
-  if (!done) return finish(key, done);
+  if (const Status done = partition.truncate(action); !done) return finish(key, done);
   if (const Status taken = producers.empty() ? Status{} : partition.log().take_producers(producers); !taken)
     say(key, "cannot load the producer state from the archive: " + taken.error().message);
   if (before != partition.log().end_offset())

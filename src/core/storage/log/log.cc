@@ -174,6 +174,7 @@ LeaderEpoch Log::emptied_in() const { return impl_->emptied_in; }
 void Log::set_copied_end(Offset offset) { impl_->copied_end = offset; }
 
 Offset Log::first_dirty_offset() const { return impl_->first_dirty_offset(); }
+std::optional<Offset> Log::take_lowest_cut() { return std::exchange(impl_->lowest_cut, std::nullopt); }
 void Log::set_first_dirty_offset(Offset offset) { impl_->first_dirty = std::min(offset, impl_->end_offset); }
 Offset Log::purged_until() const { return std::min(impl_->purge.until, impl_->start_offset); }
 void Log::watch_retention(bool is_archived) { impl_->watch_retention(impl_->config, is_archived); }

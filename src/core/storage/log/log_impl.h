@@ -228,6 +228,7 @@ struct Log::Impl {
   TimestampMs last_now = 0;
 
   Offset first_dirty = 0;
+  std::optional<Offset> lowest_cut;
   RemovedTombstones removed_tombstones;
   CopyPositions copies;
   Offset unarchived_removals_below = 0;

@@ -145,6 +145,7 @@ Status Log::Impl::truncate_to(Offset offset, const std::string& keep_in) {
   TRIBUTARY_TRY(prepared);
   // From here on, an error leaves the log half cut.
   lower_recovery_point(end.offset);
+  lowest_cut = std::min(lowest_cut.value_or(INT64_MAX), end.offset);
   const std::vector<Offset> later = earlier.segment ? reopen(std::move(earlier)) : std::vector<Offset>{};
   return cut_ended(cut_files(later, end, copied, keep_in));
 }
@@ -270,6 +271,7 @@ Status Log::Impl::start_anew_at(Offset offset, const std::string& keep_in) {
   epochs.clear();
   TRIBUTARY_ASSIGN(auto file, create_segment_files(offset));
   lower_recovery_point(offset);
+  lowest_cut = std::min(lowest_cut.value_or(INT64_MAX), offset);
   replace_sealed({});
   in_use.clear();
   set_active(offset, std::move(file), last_now);
