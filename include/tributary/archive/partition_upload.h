@@ -151,6 +151,7 @@ class PartitionUpload {
   Offset skipped_until_ = 0;
   std::optional<Offset> next_;
   std::vector<OffsetRange> repairs_;  // in order, and below next_
+  Offset repaired_until_ = -1;        // by the last upload
   std::vector<OffsetRange> absent_;   // skipped, but not marked in the store yet
 
   Offset committed_ = 0;          // the high watermark at the last on_committed()

@@ -61,6 +61,7 @@ struct UploadTask {
   std::optional<TermMarks> marks;               // null: the store has them
   std::vector<OffsetRange> absent;              // see Absence
   Removals removals;
+  bool may_lack_tombstones = false;                      // that a lost object had, from offsets.from on
   std::vector<storage::AbortedTransaction> never_ended;  // they count as aborted
 
   // The archive has all records that were appended before `complete`. Once it has the offsets below

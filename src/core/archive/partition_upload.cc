@@ -7,6 +7,24 @@
 #include "tributary/base/assert.h"
 
 namespace tributary::archive {
+namespace {
+
+// An upload replaces the earlier objects for its offsets, but the cleaner has removed the tombstones that
+// these have. So a compacted log keeps all that it shares with earlier leaders, even a part of an object.
+Offset shared_end(const SegmentListing& stored, const Timeline& timeline, const storage::Log& log) {
+  if (!log.config().compact_policy || timeline.empty()) return 0;
+  const LeaderEpoch epoch = timeline.pieces().back().object.epoch;
+  const bool has_lineage = raw(epoch) == 0 || stored.epochs.contains(epoch);
+  return has_lineage && epoch < log.latest_epoch() && timeline.end() <= log.end_offset() ? timeline.end() : 0;
+}
+
+// Returns whether the cleaner may have removed tombstones from this offset on, for values before it.
+bool may_lack_tombstones(const storage::Log& log, Offset from) {
+  const Offset cleaned = log.first_dirty_offset() > log.start_offset() ? log.first_dirty_offset() : 0;
+  return from > 0 && from < std::min(log.removed_tombstones().below, cleaned);
+}
+
+}  // namespace
 
 void PartitionUpload::begin() {
   const storage::Log& log = host_.log();
@@ -180,6 +198,8 @@ Result<UploadTask> PartitionUpload::plan_upload() {
   const Offset stable_end = last_stable_offset();
   UploadTask task =
       task_for(repairs_.empty() ? OffsetRange{*next_, std::max(*next_, stable_end)} : repairs_.front());
+  task.may_lack_tombstones = !repairs_.empty() && task.offsets.from != repaired_until_ &&
+                             may_lack_tombstones(log, task.offsets.from);
   if (task.offsets.from < task.offsets.until) {
     // A new leader may not know yet that the records of a repair are committed.
     const Offset committed = std::max(host_.high_watermark(), task.offsets.until);
@@ -201,7 +221,8 @@ Result<UploadTask> PartitionUpload::plan_upload() {
 
 void PartitionUpload::on_listed(const SegmentListing& stored) {
   const storage::Log& log = host_.log();
-  Offset next = first_unarchived(stored.objects, log);
+  const Timeline timeline = Timeline::of_log(stored, epochs_of(log));
+  Offset next = std::max(first_unarchived(stored.objects, log), shared_end(stored, timeline, log));
   // Retention may have deleted records since the term began, before the store has answered.
   if (next == log.start_offset() && next > first_expected_) {
     Offset stored_end = first_expected_;
@@ -209,7 +230,6 @@ void PartitionUpload::on_listed(const SegmentListing& stored) {
     next = std::min(next, stored_end);
   }
   // The listing lacks the objects that begin below the log start, so only holes between its objects count.
-  const Timeline timeline = Timeline::of_log(stored, epochs_of(log));
   const Offset known_from = timeline.empty() ? INT64_MAX : std::max(timeline.start(), log.start_offset());
   repairs_ = without(find_gaps(stored, timeline), {{0, known_from}, {next, INT64_MAX}});
   has_start_mark_ = stored.has_marked_start();
@@ -248,6 +268,7 @@ void PartitionUpload::on_uploaded(Offset next, uint64_t bytes) {
   has_tiering_mark_ = options_.is_tiered;
   if (running_.is_repair) {
     repairs_ = without(repairs_, {{running_.offsets.from, next}});
+    repaired_until_ = next < running_.offsets.until ? next : -1;
   } else {
     count_uploaded(next, bytes);
   }

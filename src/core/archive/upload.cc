@@ -123,6 +123,7 @@ Status store_marks(ObjectStore& store, const PartitionAddress& address, const Up
     TRIBUTARY_TRY(keep_start_mark(store, address, listed, *task.marks));
     TRIBUTARY_TRY(keep_tiering_mark(store, address, listed.tiering, *task.marks));
   }
+  if (task.may_lack_tombstones) TRIBUTARY_TRY(mark_compacted(store, address, task.offsets.from, false));
   return store_removals(store, address, task.leader_epoch, listed, task.removals);
 }
 

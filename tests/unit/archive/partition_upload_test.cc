@@ -85,6 +85,43 @@ TEST_F(PartitionUploadTest, SmallSegments_AreAllUploadedWhenOneIntervalEnds) {
   EXPECT_EQ(stored().objects.size(), 17u) << "the last object has all remaining segments";
 }
 
+TEST_F(PartitionUploadTest, RepairAfterCompaction_SaysWhereTombstonesMayBeMissing) {
+  lead();
+  append(18);
+  flush();
+  replica_.log().set_first_dirty_offset(12);
+  replica_.log().note_removed_tombstones(9);
+  for (const size_t index : {4, 2, 1}) lose(index);
+  EXPECT_THAT(upload_->repair(gaps()), IsEmpty());
+  finish();
+  EXPECT_THAT(gaps(), IsEmpty());
+  EXPECT_THAT(stored().compacted, ElementsAre(std::pair<const Offset, bool>(3, false)));
+}
+
+// An earlier version, or Apache Kafka, may have removed the first batches of an epoch.
+TEST_F(PartitionUploadTest, CopyOfACompactedLog_KeepsTheObjectsWithItsTombstones) {
+  storage::LogConfig config = log().config();
+  config.compact_policy = true;
+  lead();
+  append(3);
+  lead();
+  append(2);
+  flush();
+  append(1);
+  const auto survivor = replica_.read(5, 1);
+  upload_.reset();
+  replica_.log().set_config(config);
+  replica_.log().announce_truncation(3);
+  ASSERT_TRUE(replica_.log().truncate_to(3));
+  ASSERT_TRUE(replica_.log().append_as_follower(survivor));
+  ASSERT_TRUE(replica_.log().write_staged());
+  lead();
+  flush();
+  EXPECT_EQ(Timeline::of(stored()).find(3)->object.next, 5);
+  EXPECT_EQ(upload_->next(), 6);
+  EXPECT_THAT(gaps(), IsEmpty());
+}
+
 // A leader of epoch 1 plans its first listing at offset 2. Its successor uploads offsets 0 to 5.
 class LateListingTest : public PartitionUploadTest {
  protected:

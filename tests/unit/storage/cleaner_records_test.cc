@@ -177,6 +177,14 @@ TEST_F(CleanerRecordsTest, Clean_LastBatchOfLog_StaysEmpty) {
   EXPECT_THAT(texts(), ElementsAre("8:a=4", "9:b=4"));
 }
 
+TEST_F(CleanerRecordsTest, Clean_FirstBatchOfALeaderEpoch_StaysEmpty) {
+  for (const int epoch : {0, 1, 1, 3, 3, 3})
+    ASSERT_TRUE(append(the_log(), keyed_batch({{"a", "1"}}), AppendOrigin::kClient, LeaderEpoch{epoch}, now));
+  settle_and_clean();
+  EXPECT_THAT(base_offsets(all_bytes()), ElementsAre(1, 3, 5, 6));
+  EXPECT_THAT(texts(), ElementsAre("5:a=1"));
+}
+
 TEST_F(CleanerRecordsTest, Clean_BatchLargerThanTheBuffer_IsReadWhole) {
   put({{"a", std::string(50'000, 'x')}, {"b", "1"}});
   put({{"a", std::string(40'000, 'y')}});

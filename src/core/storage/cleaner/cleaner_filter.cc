@@ -22,6 +22,16 @@ bool LastBatches::has_marker(const BatchHeader& batch) const {
          place->second.epoch == batch.producer_epoch;
 }
 
+// A replica that copies the log finds the leader epochs in its batches. With other starts than the archive
+// has for them, it would take archived records for those of another log.
+bool BatchFilter::begins_epoch(const BatchHeader& header) {
+  if (header.leader_epoch > epoch_) {
+    epoch_ = header.leader_epoch;
+    epoch_start_ = header.base_offset;
+  }
+  return header.base_offset == epoch_start_;
+}
+
 // A batch with a delete horizon stores it as its base timestamp.
 bool BatchFilter::horizon_is_over(const wire::BatchView& batch) const {
   return batch.has_delete_horizon() && batch.base_timestamp() <= rules_.now &&
@@ -78,7 +88,8 @@ Result<BatchFilter::Outcome> BatchFilter::filter(const BatchHeader& header, Byte
                                               : judge_data(header, position, transactions);
   const size_t before = out.size();
   if (!verdict.records_go) TRIBUTARY_TRY(filter_records(batch, verdict, outcome, out));
-  if (outcome.records_kept == 0 && verdict.keep_if_empty) wire::write_empty_batch(batch, out);
+  const bool must_stay = begins_epoch(header) || verdict.keep_if_empty;
+  if (outcome.records_kept == 0 && must_stay) wire::write_empty_batch(batch, out);
   outcome.size = out.size() - before;
   if (outcome.has_expired) expired_.any = batch.next_offset();
   if (outcome.has_expired && !header.is_control()) expired_.tombstone = batch.next_offset();

@@ -73,6 +73,7 @@ class BatchFilter {
                         CleanedTransactions& transactions, Outcome& outcome) const;
   Verdict judge_data(const BatchHeader& header, BatchPosition position,
                      CleanedTransactions& transactions) const;
+  bool begins_epoch(const BatchHeader& header);
   bool horizon_is_over(const wire::BatchView& batch) const;
   struct Candidate {
     wire::RecordView record;
@@ -91,6 +92,8 @@ class BatchFilter {
   const LastBatches& at_bound_;
   FilterRules rules_;
   Expired expired_;
+  LeaderEpoch epoch_{0};  // the highest so far
+  Offset epoch_start_ = -1;
   std::vector<Candidate> candidates_;  // the records of one batch
   std::vector<wire::RecordView> kept_;
 };

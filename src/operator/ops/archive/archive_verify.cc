@@ -118,7 +118,7 @@ class TopicVerdict {
   Status judge_compaction(int32_t index, const SurveyedPartition& partition, bool accepts) {
     for (const auto& [offset, is_accepted] : partition.found.compacted) {
       const std::string text = fmt::format(
-          "compaction may have removed tombstones at or after offset {} while the topic was not archived, so "
+          "compaction may have removed tombstones at or after offset {} that the archive lacks, so "
           "a restore can bring back deleted keys",
           offset);
       if (!is_accepted && !accepts) {

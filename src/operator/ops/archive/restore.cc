@@ -160,7 +160,7 @@ Result<RestoreOrders> plan_restores(Session& session, const RestoreOptions& opti
     if (archived.trimmed > 0 && !options.is_recovery)
       session.report.warn(
           fmt::format("{}: {} offsets had been deleted from the topic, and are left out; "
-                      "--include-deleted restores them too",
+                      "--include-deleted restores those that the archive has",
                       topic, archived.trimmed));
     options.is_recovery ? report_rollback(session.report, archived) : note_expiry(session, *order);
     if (!archived.is_known_to_be_empty() || options.is_recovery) {

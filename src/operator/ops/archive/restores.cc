@@ -440,7 +440,7 @@ void report_findings(Report& report, const ArchivedTopic& topic) {
   for (const auto& [partition, offset] : topic.compacted)
     report.failure(fmt::format("{} partition {}", topic.name, partition),
                    fmt::format("deleted keys may reappear: compaction may have removed tombstones at or "
-                               "after offset {} while the topic was not archived. Delete those keys again",
+                               "after offset {} that the archive lacks. Delete those keys again",
                                offset));
   for (const std::string& damage : topic.damage)
     report.failure(topic.name, damage + ". A restore waits there until you put the object back or delete it");
