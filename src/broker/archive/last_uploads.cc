@@ -6,6 +6,7 @@
 #include "archive/hold_watch.h"
 #include "archive/hour_marker.h"
 #include "archive/hourly_writer.h"
+#include "archive/late_removals.h"
 #include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 #include "partitions/full_disks.h"
@@ -108,6 +109,7 @@ void LastUploads::adopt(const std::string& folder, const std::string& descriptio
                    {node_.cluster_id, log.topic, named.topic_id, named.name.partition},
                    log,
                    described.has_value()});
+  if (kept_.back().needs_only_marks()) remove_segments(kept_.back(), INT64_MAX);
   waiting_rounds_ = 0;
   uploading_.run_now();
 }
@@ -191,6 +193,10 @@ void LastUploads::run() {
 Result<LastUploads::Step> LastUploads::advance(Kept& kept, Round& round) {
   if (service_.hold_watch->is_replaced()) return Step::kLeftToOperator;
   if (service_.problems.has(ArchiveTrouble::kHold)) return Step::kDone;
+  if (kept.needs_only_marks()) {
+    TRIBUTARY_TRY(store_late_removals(service_, kept.address, kept.log.term.leader_epoch, {kept.log.start}));
+    return Step::kDone;
+  }
   TRIBUTARY_ASSIGN(const bool is_kept_for_backup, is_backup(kept, round));
   if (!is_kept_for_backup && !kept.is_described) return Step::kLeftToOperator;
   TRIBUTARY_TRY(service_.hold_watch->allow_writes());

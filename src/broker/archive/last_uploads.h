@@ -1,7 +1,7 @@
 // Finishes the archive of deleted topics, on the archive's pool. Every replica keeps its log for that
 // (partitions/kept_logs.h), through outages of the store and restarts. The leader uploads what is missing
 // (tributary/archive/last_upload.h), and the others do so if the leader fails to. The objects of a topic that
-// was only tiered are deleted instead.
+// was only tiered are deleted instead. Of a topic that was neither, only its trims and purges are marked.
 #pragma once
 #include <atomic>
 #include <list>
@@ -38,6 +38,8 @@ class LastUploads final : public LogKeeper {
     bool is_pending = true;
     std::optional<int64_t> waits_since_ns = {};
     int64_t not_before_ns = 0;
+
+    bool needs_only_marks() const { return is_described && !log.is_backup && !log.term.is_tiered; }
   };
   enum class Step { kDone, kLeftToOperator, kWaiting };
   // What one pass over the logs has found out.

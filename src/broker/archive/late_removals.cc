@@ -10,6 +10,21 @@ constexpr std::chrono::milliseconds kLateRemovalRetry{2'000};
 
 }  // namespace
 
+Result<bool> store_late_removals(ArchiveService& service, const archive::PartitionAddress& address,
+                                 LeaderEpoch epoch, archive::Removals removals) {
+  archive::ObjectStore& store = *service.store;
+  TRIBUTARY_ASSIGN(const archive::SegmentListing marks, archive::list_marks(store, address));
+  if (marks.epochs.empty() && marks.absent.empty()) {
+    TRIBUTARY_ASSIGN(const auto last, archive::last_segment(store, address));
+    if (!last) return false;
+  }
+  for (const archive::Deletion& trim : marks.trims)
+    if (trim.epoch == epoch) removals.superseded = trim.until;
+  TRIBUTARY_TRY(service.hold_watch->allow_writes());
+  TRIBUTARY_TRY(archive::store_removals(store, address, epoch, marks, removals));
+  return true;
+}
+
 LateRemovals::LateRemovals(ArchiveService& service)
     : service_(service),
       problem_(service.problems, ArchiveTrouble::kSettings),
@@ -27,7 +42,8 @@ void LateRemovals::run() {
   lock.unlock();
   for (; !left.empty(); left.erase(left.begin())) {
     const Task& task = left.begin()->second;
-    const Status stored = store(task);
+    const Result<bool> stored = store_late_removals(service_, task.address, task.epoch, task.removals);
+    if (stored == false) *task.is_unarchived = true;
     if (stored) continue;
     problem_.raise(fmt::format("cannot note in {} that records of {} were deleted, trying again later: {}",
                                service_.store->name(), task.address.topic, stored.error().message));
@@ -36,20 +52,6 @@ void LateRemovals::run() {
     return job_.run_after(kLateRemovalRetry);
   }
   problem_.clear();
-}
-
-Status LateRemovals::store(Task task) {
-  archive::ObjectStore& store = *service_.store;
-  TRIBUTARY_ASSIGN(const archive::SegmentListing marks, archive::list_marks(store, task.address));
-  if (marks.epochs.empty() && marks.absent.empty()) {
-    TRIBUTARY_ASSIGN(const auto last, archive::last_segment(store, task.address));
-    *task.is_unarchived = !last;
-    if (!last) return {};
-  }
-  for (const archive::Deletion& trim : marks.trims)
-    if (trim.epoch == task.epoch) task.removals.superseded = trim.until;
-  TRIBUTARY_TRY(service_.hold_watch->allow_writes());
-  return archive::store_removals(store, task.address, task.epoch, marks, task.removals);
 }
 
 LateRemovalWatch::LateRemovalWatch(ArchiveService& service, replica::Partition& partition)

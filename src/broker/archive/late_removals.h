@@ -11,7 +11,11 @@
 
 namespace tributary::broker {
 
-// Writes the marks, on the archive's pool. It goes on after the topic has been deleted.
+// Returns false if the store has nothing of the partition, so that it needs no marks. Waits for the store.
+Result<bool> store_late_removals(ArchiveService& service, const archive::PartitionAddress& address,
+                                 LeaderEpoch epoch, archive::Removals removals);
+
+// Writes the marks, on the archive's pool. When the topic is deleted, archive/last_uploads.h takes over.
 class LateRemovals {
  public:
   struct Task {
@@ -28,7 +32,6 @@ class LateRemovals {
   using Tasks = std::map<std::pair<Uuid, int32_t>, Task>;
 
   void run();
-  Status store(Task task);
 
   ArchiveService& service_;
   Mutex mutex_;

@@ -27,6 +27,13 @@ constexpr uint64_t kMostAhead = uint64_t{2} << 30;  // bytes that a restore has 
 constexpr std::chrono::milliseconds kUsualListing{10'000};  // the store answers new leaders within this time
 constexpr std::string_view kUploadRate = "remote.log.manager.copy.max.bytes.per.second";
 
+// The store may still have the records that were deleted from a topic that is no longer archived.
+std::optional<archive::DeletedLog> describe_removals(const replica::Partition& partition) {
+  const Offset removed = std::max(partition.log().deleted_until(), partition.log().purged_until());
+  if (removed == 0) return std::nullopt;
+  return archive::DeletedLog{partition.name().topic, {partition.leader_epoch()}, removed};
+}
+
 }  // namespace
 
 bool TopicChoice::set(std::string_view setting, std::string patterns) {
@@ -108,8 +115,8 @@ std::optional<archive::DeletedLog> ShardArchive::describe_deleted(const replica:
   const storage::Log& log = partition.log();
   const auto& [name, index] = partition.name();
   const bool is_tiered = log.config().remote_storage;
-  if ((!is_uploaded(name, log.config()) && !is_tiered) || service_.problems.has(ArchiveTrouble::kHold))
-    return std::nullopt;
+  if (service_.problems.has(ArchiveTrouble::kHold)) return std::nullopt;
+  if (!is_uploaded(name, log.config()) && !is_tiered) return describe_removals(partition);
   archive::DeletedLog deleted{name,
                               {std::max(log.latest_epoch(), LeaderEpoch{0}), log.start_offset(), 0,
                                log.end_offset(), false, is_tiered},

@@ -129,6 +129,20 @@ void trimmed_while_not_archived(Site& site) {
   EVENTUALLY(keys_with({"/orders/", "/trimmed-"}).size() == 1);
 }
 
+void trim_outlasts_its_topic_and_a_restart(Site& site) {
+  back_up(site, 3);
+  stop_archiving(site);
+  overload();
+  site.tool("topic trim-prefix orders -o 160 --no-confirm");
+  site.tool("topic delete orders");
+  EVENTUALLY(site.files(1).glob("orders-0*/*.log").empty());
+  site.kill({1});
+  site.start_alone(1);
+  admit_all();
+  EVENTUALLY(has(site.attempt("restore orders --into later --dry-run").errors, "160 offsets"));
+  EVENTUALLY(site.files(1).glob("orders-0*/*").empty());
+}
+
 void purged_while_not_archived(Site& site) {
   back_up(site, 2);
   stop_archiving(site);
@@ -317,7 +331,8 @@ void mirror_has_the_records_of_a_second_restore(Site& site) {
 const Subject kSubject("archive-erasure",
                        {SCENARIO(trimmed_records), SCENARIO(trimmed_while_the_store_fails),
                         SCENARIO(purged_by_retention), SCENARIO(purged_by_restarts),
-                        SCENARIO(trimmed_while_not_archived), SCENARIO(purged_while_not_archived),
+                        SCENARIO(trimmed_while_not_archived), SCENARIO(trim_outlasts_its_topic_and_a_restart),
+                        SCENARIO(purged_while_not_archived),
                         SCENARIO(trims_of_other_topics_leave_the_bucket_alone),
                         SCENARIO(trim_of_tiered_records_reaches_an_idle_mirror),
                         SCENARIO(purge_outlasts_restarts_and_an_outage),
