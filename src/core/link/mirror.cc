@@ -9,6 +9,7 @@
 #include "tributary/base/assert.h"
 #include "tributary/link/start_points.h"
 #include "tributary/replica/follower_state.h"
+#include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/control_record.h"
 
 namespace tributary::link {
@@ -31,6 +32,20 @@ void shift_batches(MutableBytes batches, const OffsetShifts& shifts) {
     wire::stamp_base_offset(batches, shifts.here(batch->base_offset()));
     batches = batches.subspan(size);
   }
+}
+
+// For a gap that no record follows. A promotion would give its offsets to new records, which consumers that
+// have read the source would skip.
+Status move_end_to(replica::Partition& partition, Offset end) {
+  if (end <= partition.log().next_offset()) return {};
+  std::vector<uint8_t> empty;
+  wire::write_gap(end - 1, end - 1, partition.leader_epoch(), empty);
+  return partition.append_copies(empty);
+}
+
+bool only_moves_end(ByteView bytes) {
+  const auto batch = wire::BatchView::parse(bytes);
+  return batch->record_count() == 0 && batch->max_timestamp() == kNoTimestamp && !batch->has_producer();
 }
 
 }  // namespace
@@ -179,7 +194,7 @@ void MirrorPartition::on_own_batch(std::optional<std::vector<uint8_t>> batch) {
     search_->on_own_batch(batch ? ByteView(*batch) : ByteView{});
     conclude_check();
   } else if (state_ == MirrorState::kInit) {
-    own_batch_ = std::move(batch);
+    if (batch && !only_moves_end(*batch)) own_batch_ = std::move(batch);
     enter(own_batch_ ? MirrorState::kChecking : MirrorState::kMirroring);
   }
 }
@@ -284,6 +299,10 @@ FetchAction MirrorPartition::skip_deleted(const OffsetSpan& gap) {
   const auto ended = keeps ? end_transactions_before(shifts().here(gap.until)) : true;
   if (!ended) return {Kind::kBackOff, -1, ended.error().message};
   if (!*ended) return keep_last_copies(kCannotEndTransactions);
+  if (keeps && gap.until >= source_end_) {
+    if (const Status moved = move_end_to(partition_, shifts().here(gap.until)); !moved)
+      return {Kind::kBackOff, -1, moved.error().message};
+  }
   counters_.lost_offsets.add_unshared(static_cast<uint64_t>(gap.until - gap.from));
   source_epoch_ = kNoLeaderEpoch;
   last_gap = deleted;

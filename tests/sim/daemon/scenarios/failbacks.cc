@@ -400,6 +400,27 @@ void expired_records_do_not_stop_the_way_back(Site& site) {
   EXPECT(says(platform.run("status", "--wait 1m"), 0));
 }
 
+void emptied_copy_keeps_its_offsets(Site& site) {
+  site.settings["log.retention.check.interval.ms"] = "1000";
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  eu.produce("orders", Range{0, 2});
+  centre.expect_records("eu.orders", Range{0, 2});
+  diverge(site, platform, "orders");
+  centre.produce("eu.orders", Range{10, 20});
+  centre.tool("topic alter-config eu.orders --set retention.ms=1");
+  EVENTUALLY(centre.partition("eu.orders").start == 12);
+  centre.tool("topic alter-config eu.orders --set retention.ms=1d");
+  EXPECT(says(platform.run("failback", "eu"), 0, {"orders lacks 10 offsets"}));
+  eu.produce("orders", {"20"});
+  EXPECT(eu.partition("orders").end == 13);
+  centre.expect_records("eu.orders", Range{20, 21});
+  EXPECT(eu.read("orders") == Words{"0", "1", "20"});
+  const Outcome status = platform.run("status", "--wait 1m");
+  EXPECT(says(status, 0) && !has(status.output, "rollback"));
+}
+
 void copy_is_protected_and_may_be_deleted_after_a_hand_over(Site& site) {
   Platform platform(site);
   platform.link()["flows"][1]["topics"] = Words{"orders", "ledger.*"};
@@ -544,6 +565,7 @@ const Subject kSubject("failbacks", {SCENARIO(saves_the_tail_with_its_origin),
                                      SCENARIO(unfinished_hand_over_stops_the_opposite_command),
                                      SCENARIO(compacted_topic_is_aggregated_once),
                                      SCENARIO(expired_records_do_not_stop_the_way_back),
+                                     SCENARIO(emptied_copy_keeps_its_offsets),
                                      SCENARIO(copy_is_protected_and_may_be_deleted_after_a_hand_over),
                                      SCENARIO(changed_topics_do_not_hold_up_the_others),
                                      SCENARIO(hand_over_saves_and_loses_nothing),
