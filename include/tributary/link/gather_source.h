@@ -174,13 +174,17 @@ class GatherSource final : public SourceTarget {
   replica::FetchAction take(const wire::BatchView& batch);
   replica::FetchAction take_unchanged(const wire::BatchView& batch, bool is_aborted);
   replica::FetchAction take_records(const wire::BatchView& batch);
-  replica::FetchAction select(const wire::BatchView& batch);
+  replica::FetchAction select(const wire::BatchView& batch, size_t most_bytes = SIZE_MAX);
+  bool wants_all(const wire::BatchView& batch) const;
   replica::FetchAction fail_at(const wire::BatchView& batch, const DeadLetter& record);
   RecordSelector::Selection selection_for(const wire::BatchView& batch) const;
-  bool takes_whole(const wire::BatchView& batch) const;
+  bool takes_whole(const wire::BatchView& batch, size_t plain_bytes) const;
   bool takes_unread(const wire::BatchView& batch) const;
   std::vector<DeadLetter> unusable(const wire::BatchView& batch) const;
   void stage(const wire::BatchView& batch, bool all_usable);
+  bool keeps_whole(const wire::BatchView& batch) const;
+  Offset selected_until(const wire::BatchView& batch) const;
+  replica::FetchAction pause_within(const wire::BatchView& batch);
   SourcePosition position_behind(const wire::BatchView& batch) const;
   void count(uint64_t seen, uint64_t kept);
 
@@ -219,10 +223,12 @@ class GatherSource final : public SourceTarget {
   AbortedRecords aborted_;
   std::vector<std::vector<uint8_t>> dead_letters_;
   Offset letters_end_ = -1;  // dead letters below this offset have been written
+  Offset next_letters_end_ = -1;
   // Batches that wait for dead letters, a turn or decompression. The last held_bytes_ are left.
   std::vector<uint8_t> held_;
   size_t held_bytes_ = 0;
-  std::optional<Result<wire::Inflated>> plain_;  // of the first one, during go_on()
+  std::optional<Result<wire::Inflated>>
+      plain_;  // of the first one, if it was decompressed in an earlier turn
 };
 
 }  // namespace tributary::link

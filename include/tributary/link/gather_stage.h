@@ -49,8 +49,9 @@ class GatherStage {
 
   GatherStage(const storage::Log& log, SpareBuffers& buffers) : log_(log), buffers_(buffers) {}
 
-  // Returns whether the topic accepts the batch unchanged, provided that all its records are kept.
-  bool takes_whole(const wire::BatchView& batch) const;
+  // Returns whether the topic accepts the batch unchanged, provided that all its records are kept. A small
+  // one is combined with others instead, unless it is known to have many `plain_bytes`.
+  bool takes_whole(const wire::BatchView& batch, size_t plain_bytes) const;
   // Returns why the topic cannot store this record, or null if it can.
   std::optional<std::string> objection(const wire::BatchView& batch, const wire::RecordView& record,
                                        Timestamps timestamps) const;

@@ -49,6 +49,7 @@ class RecordSelector {
     // For a replay: a dead letter loses the key that its share group had to make up.
     bool removes_added_keys = false;
     Saving saving = {};
+    size_t most_bytes = SIZE_MAX;  // stops after the record with which it has looked at so many
   };
 
   // Fails with kCorruption if the records cannot be read, and with kTooLarge if they exceed the limit when
@@ -58,12 +59,15 @@ class RecordSelector {
                 std::optional<wire::Inflated> plain = {});
   // Drops the results, and frees their memory for other threads.
   void forget();
+  // The same, but returns the decompressed batch, to select from the rest of it.
+  wire::Inflated release();
 
   // The results for the last batch. The views point into it or into this object, and are valid until the next
   // one.
   const std::vector<wire::RecordView>& kept() const { return kept_; }
   const std::vector<wire::RecordView>& dead_letters() const { return dead_letters_; }
   size_t read_bytes() const { return plain_.bytes().size(); }
+  std::optional<Offset> stopped_at() const { return stopped_at_; }  // null: it has read the whole batch
   uint64_t seen() const { return seen_; }
   const UnparsableRecords& unparsable() const { return unparsable_; }
   bool keeps_all() const { return kept_.size() == seen_ && !has_changed_records(); }
@@ -86,6 +90,7 @@ class RecordSelector {
   std::vector<wire::RecordView> kept_;
   std::vector<wire::RecordView> dead_letters_;
   uint64_t seen_ = 0;
+  std::optional<Offset> stopped_at_;
   UnparsableRecords unparsable_;
   std::forward_list<std::vector<uint8_t>> rewritten_;  // batches with one record of kept_ each
 };

@@ -172,6 +172,7 @@ void GatherSource::resume_from(Offset next, LeaderEpoch epoch) {
   origins_ = OriginPaths(known_.origins);
   dead_letters_.clear();
   held_bytes_ = 0;  // the records may still be in use
+  plain_.reset();
   std::erase_if(witnesses_, [next](const Witness& one) { return one.offset >= next; });
   hearing_.reset();
   truncation_ = {};
@@ -348,6 +349,7 @@ FetchAction GatherSource::on_answer(const Answer& answer) {
     fetch_from_ = wire::BatchView::parse(batches)->base_offset() - 1;
     return {};
   }
+  plain_.reset();
   FetchAction action = take(batches);
   held_ = std::vector(batches.begin(), batches.end());
   held_bytes_ = held_.size();
@@ -401,7 +403,7 @@ FetchAction GatherSource::take(ByteView& waiting) {
     }
     FetchAction action = take(*batch);
     home_.selector.forget();
-    plain_.reset();
+    if (action.kind != Kind::kYield) plain_.reset();
     if (action.kind == Kind::kDeadLetter || action.kind == Kind::kYield || action.kind == Kind::kInflate)
       waiting = batches;
     if (action.kind != Kind::kFetch) return action;
@@ -468,26 +470,41 @@ RecordSelector::Selection GatherSource::selection_for(const wire::BatchView& bat
 }
 
 // Returns whether the batch can be copied unchanged if all its records are kept.
-bool GatherSource::takes_whole(const wire::BatchView& batch) const {
+bool GatherSource::takes_whole(const wire::BatchView& batch, size_t plain_bytes) const {
   return batch.base_offset() >= next_ && batch.next_offset() <= end_ &&
-         flow_->timestamps == Timestamps::kKeep && home_.stage.takes_whole(batch);
+         flow_->timestamps == Timestamps::kKeep && home_.stage.takes_whole(batch, plain_bytes);
+}
+
+bool GatherSource::wants_all(const wire::BatchView& batch) const {
+  const RecordSelector::Selection selection = selection_for(batch);
+  return selection.filter == nullptr && !selection.times.is_limited() &&
+         selection.share.placement == nullptr && known_.key_partitions == 0 && !flow_->failback;
 }
 
 // Returns whether the batch can be copied without reading its records.
 bool GatherSource::takes_unread(const wire::BatchView& batch) const {
-  const RecordSelector::Selection selection = selection_for(batch);
-  const bool keeps_all = selection.filter == nullptr && !selection.times.is_limited() &&
-                         selection.share.placement == nullptr && known_.key_partitions == 0 &&
-                         !flow_->failback;
-  return keeps_all && !home_.partition.log().config().compact_policy && takes_whole(batch) &&
+  return wants_all(batch) && !home_.partition.log().config().compact_policy && takes_whole(batch, 0) &&
          origins_.of(batch).front().clusters.empty();
 }
 
-FetchAction GatherSource::select(const wire::BatchView& batch) {
+// Returns whether the selected records are the batch as it is.
+bool GatherSource::keeps_whole(const wire::BatchView& batch) const {
+  const RecordSelector& selector = home_.selector;
+  return std::ssize(selector.kept()) == batch.record_count() && !selector.has_changed_records() &&
+         takes_whole(batch, selector.read_bytes()) && origins_.of(batch).size() == 1;
+}
+
+Offset GatherSource::selected_until(const wire::BatchView& batch) const {
+  return home_.selector.stopped_at().value_or(batch.next_offset());
+}
+
+FetchAction GatherSource::select(const wire::BatchView& batch, size_t most_bytes) {
   if (batch.codec_id() != 0 && !plain_ && home_.allowance != nullptr && home_.allowance->is_spent())
     return {Kind::kYield, -1, {}};
+  RecordSelector::Selection selection = selection_for(batch);
+  selection.most_bytes = most_bytes;
   const auto select = [&](std::optional<wire::Inflated> plain) {
-    return home_.selector.select(batch, selection_for(batch), std::move(plain));
+    return home_.selector.select(batch, selection, std::move(plain));
   };
   const Status read = plain_ ? std::move(*plain_).and_then(select) : select(std::nullopt);
   if (read) return {};
@@ -521,12 +538,17 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
     count(static_cast<uint64_t>(batch.record_count()), static_cast<uint64_t>(batch.record_count()));
     return {};
   }
-  if (FetchAction action = select(batch); action.kind != Kind::kFetch) return action;
+  // To filter and compress a large batch at once would hold up the shard's other clients.
+  const bool is_quick = home_.allowance == nullptr || (wants_all(batch) && takes_whole(batch, SIZE_MAX));
+  if (FetchAction action = select(batch, is_quick ? SIZE_MAX : wire::kOrdinaryBytes);
+      action.kind != Kind::kFetch)
+    return action;
   const std::vector<DeadLetter> letters = unusable(batch);
   const size_t unread = home_.selector.dead_letters().size();  // they come first
   if (letters.size() > unread && (flow_->unparsable != Unparsable::kDeadLetter || flow_->has_default_letters))
     return fail_at(batch, letters[unread]);
-  if (!letters.empty() && batch.last_offset() >= letters_end_) {
+  if (!letters.empty() && selected_until(batch) > letters_end_) {
+    next_letters_end_ = selected_until(batch);
     dead_letters_ = write_dead_letters(key_, batch, letters);
     return {Kind::kDeadLetter, -1,
             fmt::format("{} records must be written to the dead-letter topic", letters.size())};
@@ -535,14 +557,24 @@ FetchAction GatherSource::take_records(const wire::BatchView& batch) {
   if (flow_->replay) omitted_.unparsable += static_cast<int64_t>(home_.selector.unparsable().count);
   if (home_.selector.unparsable().count > 0) unparsable_example_ = home_.selector.unparsable().example();
   stage(batch, letters.empty());
-  return {};
+  return home_.selector.stopped_at() ? pause_within(batch) : FetchAction{};
+}
+
+FetchAction GatherSource::pause_within(const wire::BatchView& batch) {
+  next_ = fetch_from_ = selected_until(batch);
+  epoch_ = batch.leader_epoch();
+  if (batch.codec_id() != 0) plain_ = home_.selector.release();
+  home_.allowance->spend(wire::kOrdinaryBytes);
+  return {Kind::kYield, -1, {}};
 }
 
 std::vector<DeadLetter> GatherSource::unusable(const wire::BatchView& batch) const {
   std::vector<DeadLetter> letters;
   for (const wire::RecordView& record : home_.selector.dead_letters())
     letters.push_back({record, why_unparsable(record, {known_.catalog, key_.topic})});
+  const bool fits = keeps_whole(batch);
   for (const wire::RecordView& record : home_.selector.kept()) {
+    if (fits && (record.key || !home_.partition.log().config().compact_policy)) continue;
     if (auto why = home_.stage.objection(batch, record, flow_->timestamps))
       letters.push_back({record, std::move(*why)});
   }
@@ -551,8 +583,7 @@ std::vector<DeadLetter> GatherSource::unusable(const wire::BatchView& batch) con
 
 void GatherSource::stage(const wire::BatchView& batch, bool all_usable) {
   std::span<const wire::RecordView> rest = home_.selector.kept();
-  const auto all = static_cast<size_t>(batch.record_count());
-  const bool whole = all_usable && !home_.selector.has_changed_records() && takes_whole(batch);
+  const bool whole = all_usable && keeps_whole(batch);
   uint64_t kept = 0;
   for (OriginPaths::Range& range : origins_.of(batch)) {
     const auto end = std::ranges::partition_point(rest, [&](const wire::RecordView& record) {
@@ -567,10 +598,10 @@ void GatherSource::stage(const wire::BatchView& batch, bool all_usable) {
     if (known_.keeps_producers && key_.topic.starts_with(kSideTopicPrefix) && !range.clusters.empty())
       continue;
     SourcePosition from = position_behind(batch);
-    from.next = std::min(range.end, end_);
+    from.next = std::min({range.end, selected_until(batch), end_});
     const bool is_replay = flow_->replay && !known_.keeps_producers;
     from.origins = is_replay ? std::vector{std::string(kReplayOrigin)} : std::move(range.clusters);
-    if (whole && part.size() == all) {
+    if (whole) {
       home_.stage.add_whole(std::move(from), batch);
     } else {
       home_.stage.add(from, batch, part, flow_->timestamps);
@@ -602,14 +633,14 @@ void GatherSource::count(uint64_t seen, uint64_t kept) {
 FetchAction GatherSource::on_dead_letters_written() {
   if (dead_letters_.empty()) return begin();
   dead_letters_.clear();
-  letters_end_ = wire::BatchView::parse(held())->next_offset();
+  letters_end_ = next_letters_end_;
   return go_on();
 }
 
 FetchAction GatherSource::go_on(std::optional<Result<wire::Inflated>> plain) {
   if (held_bytes_ == 0) return begin();
   if (plain && home_.allowance != nullptr) home_.allowance->spend(wire::kOrdinaryBytes);
-  plain_ = std::move(plain);
+  if (plain) plain_ = std::move(plain);
   ByteView batches = held();
   FetchAction action = take(batches);
   held_bytes_ = batches.size();

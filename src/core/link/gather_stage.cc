@@ -43,9 +43,10 @@ wire::BatchOptions GatherStage::options_for(const wire::BatchView& batch) const 
           .compression_level = config.compression_level};
 }
 
-bool GatherStage::takes_whole(const wire::BatchView& batch) const {
+bool GatherStage::takes_whole(const wire::BatchView& batch, size_t plain_bytes) const {
   const storage::LogConfig& config = log_.config();
-  return batch.size() >= kWorthItsOwn && static_cast<int64_t>(batch.size()) <= config.max_message_bytes &&
+  return (batch.size() >= kWorthItsOwn || plain_bytes >= kSharedBatch) &&
+         static_cast<int64_t>(batch.size()) <= config.max_message_bytes &&
          batch.record_count() == batch.last_offset_delta() + 1 &&
          (!config.codec || *config.codec == wire::Codec(batch.codec_id()));
 }

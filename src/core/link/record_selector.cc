@@ -19,10 +19,17 @@ void RecordSelector::forget() {
   plain_ = {};
 }
 
+wire::Inflated RecordSelector::release() {
+  wire::Inflated plain = std::move(plain_);
+  forget();
+  return plain;
+}
+
 Status RecordSelector::select(const wire::BatchView& batch, const Selection& question,
                               std::optional<wire::Inflated> plain) {
   forget();
   seen_ = 0;
+  stopped_at_.reset();
   unparsable_ = {};
   scratch_.forget_schemas();  // a selector lives long, and schemas can be deleted
   if (question.key_ids != nullptr) question.key_ids->forget_schemas();
@@ -30,9 +37,14 @@ Status RecordSelector::select(const wire::BatchView& batch, const Selection& que
   if (saving.tail != nullptr && saving.tail->contains(batch) != saving.takes_tail) return {};
   TRIBUTARY_ASSIGN(plain_, plain ? std::move(*plain) : wire::Inflated::of(batch, question.inflation));
   wire::RecordIterator records(plain_.bytes(), batch.record_count());
-  while (const auto record = records.next()) {
+  for (size_t bytes = 0; const auto record = records.next();) {
     const Offset offset = batch.base_offset() + record->offset_delta;
     if (offset < question.from || offset >= question.until) continue;
+    if (bytes >= question.most_bytes && offset > question.from) {
+      stopped_at_ = offset;
+      return {};
+    }
+    bytes += static_cast<size_t>(record->size);
     const auto& [placement, topic, partition, key_partitions] = question.share;
     if (placement != nullptr && place(*placement, topic, *record, question.partition) != partition) continue;
     if (key_partitions > 1 && place_by_key(*record, key_partitions, question.partition) != partition)

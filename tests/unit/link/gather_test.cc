@@ -37,10 +37,40 @@ TEST_F(GatherTest, CompressedBacklog_IsTakenInTurnsAndLargeBatchesElsewhere) {
   ASSERT_EQ(target.go_on().kind, Kind::kInflate);
   auto plain = wire::Inflated::of(*wire::BatchView::parse(target.large_batch()), {.limit = 64 << 20});
   EXPECT_GT(wire::inflated_bytes_in_use(), 0u);
-  EXPECT_EQ(target.go_on(std::move(plain)).kind, Kind::kFetch);
+  EXPECT_EQ(target.go_on(std::move(plain)).kind, Kind::kYield);
+  EXPECT_EQ(target.go_on().kind, Kind::kFetch);
   EXPECT_EQ(wire::inflated_bytes_in_use(), 0u);
   flush();
   EXPECT_THAT(keys(), ElementsAre("A", "C", "E", "G"));
+}
+
+TEST_F(GatherTest, LargeBatch_IsFilteredInPartsAndContinuedAtAnyOfThem) {
+  wire::InflationAllowance allowance([] {});
+  tools_.allowance = &allowance;
+  start({});
+  Source source;
+  source.append(batch_of("A b C d e f G H", {.codec = wire::Codec::kZstd}, wire::kOrdinaryBytes / 2));
+  const auto take_first_part = [&](GatherSource& target) {
+    allowance.renew();
+    ASSERT_EQ(catch_up(source, target).kind, Kind::kInflate);
+    const auto batch = wire::BatchView::parse(target.large_batch());
+    ASSERT_EQ(target.go_on(wire::Inflated::of(*batch, {.limit = 64 << 20})).kind, Kind::kYield);
+  };
+  GatherSource& first = add("bids", capitals());
+  take_first_part(first);
+  flush();
+  EXPECT_THAT(keys(), ElementsAre("A"));
+  const SourceKey key = first.key();
+  gather_->remove(key);
+  EXPECT_EQ(wire::inflated_bytes_in_use(), 0u);
+  GatherSource& second = add(key, capitals());
+  take_first_part(second);
+  EXPECT_EQ(second.next(), 4);
+  EXPECT_EQ(second.go_on().kind, Kind::kYield);
+  EXPECT_EQ(second.go_on().kind, Kind::kFetch);
+  flush();
+  EXPECT_THAT(keys(), ElementsAre("A", "C", "G", "H"));
+  EXPECT_EQ(wire::inflated_bytes_in_use(), 0u);
 }
 
 // The source may trim what the flow has passed, as soon as that is reported.
