@@ -3,6 +3,7 @@
 // process's working directory. Every Error names the call and the path. Several threads may read a File at
 // once, but only one thread at a time may write to it.
 #pragma once
+#include <atomic>
 #include <memory>
 #include <string>
 #include <vector>
@@ -53,6 +54,12 @@ class File {
   virtual Result<size_t> send_to(int /*socket*/, uint64_t /*position*/, size_t /*size*/) const {
     return fail(Errc::kUnsupported, "this file cannot be sent");
   }
+
+  // The part of a segment that the kernel may have read ahead for consumers, and that no fetch has checked.
+  struct alignas(8) Unchecked {
+    uint32_t from = 0, until = 0;
+  };
+  mutable std::atomic<Unchecked> unchecked;
 };
 
 enum class OpenMode { kRead, kReadWrite, kCreate /* or open */, kCreateNew /* kExists if there */ };

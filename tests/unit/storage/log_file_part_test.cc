@@ -132,6 +132,23 @@ TEST_F(LogFilePartTest, NotCached_IsCheckedWhenItIsRead) {
   EXPECT_EQ(probe_.corrupt_batches.value(), 1u);
 }
 
+// The memory file system has the whole file in its cache after one read.
+TEST_F(LogFilePartTest, ReadAhead_IsCheckedOnce) {
+  fill(20);
+  fs_.evict("/logs/t-0/00000000000000000000.log");
+  const auto from = [&](Offset offset, ReadMode mode) {
+    return part({offset, 10 * (kLarge + 100), Isolation::kHighWatermark, true}, 20, mode);
+  };
+  const Offset next = from(0, ReadMode::kBlocking).value()->outcome.next_offset;
+  ASSERT_LT(next, 20);
+  EXPECT_TRUE(from(0, ReadMode::kCached));
+  const auto ahead = from(next, ReadMode::kCached);
+  ASSERT_FALSE(ahead);
+  EXPECT_EQ(ahead.error().code, Errc::kWouldBlock);
+  EXPECT_TRUE(from(next, ReadMode::kBlocking));
+  EXPECT_TRUE(from(next, ReadMode::kCached));
+}
+
 // After an unclean election even records that consumers have seen may be cut off.
 TEST_F(LogFilePartTest, LogCutBelowIt_KeepsItsBytes) {
   fill(60);

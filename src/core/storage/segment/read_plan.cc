@@ -14,6 +14,37 @@ constexpr size_t kReadPiece = 128 * 1024;
 // Below this size, copying costs less than another call to send it.
 constexpr size_t kLeastInFile = 32 * 1024;
 
+// The kernel reads ahead by less than this, and the next fetches find those pages in its cache.
+constexpr uint64_t kMostReadAhead = 16 << 20;
+
+bool is_unchecked(const File& file, uint64_t from, uint64_t until) {
+  const File::Unchecked range = file.unchecked.load(std::memory_order_relaxed);
+  return std::max<uint64_t>(from, range.from) < std::min<uint64_t>(until, range.until);
+}
+
+// Returns how far the kernel may read ahead for a fetch that has to wait for this range.
+uint64_t end_of_read_ahead(const File& file, uint64_t from, uint64_t until, uint64_t file_end) {
+  const uint64_t ahead = std::min(until + kMostReadAhead, file_end);
+  const bool leaves_disk =
+      is_unchecked(file, from, until) && file.residency(ahead - 1, 1) == Residency::kCached;
+  return leaves_disk ? until : ahead;
+}
+
+// One range serves all consumers of a segment, so it may include bytes that need no check.
+void note_checked(const File& file, uint64_t from, uint64_t until, uint64_t ahead) {
+  const auto narrow = [](uint64_t position) {
+    return static_cast<uint32_t>(std::min<uint64_t>(position, UINT32_MAX));
+  };
+  File::Unchecked before = file.unchecked.load(std::memory_order_relaxed), after;
+  do {
+    after = before;
+    if (from <= after.from && after.from < until) after.from = narrow(until);
+    if (ahead == until) continue;
+    if (after.from >= after.until || until < after.from) after.from = narrow(until);
+    after.until = std::max(after.until, narrow(ahead));
+  } while (!file.unchecked.compare_exchange_weak(before, after, std::memory_order_relaxed));
+}
+
 // If the log has deleted the segment in the meantime, the offset is out of range.
 template <typename T>
 tl::unexpected<Error> gone_or(const Result<T>& result) {
@@ -186,10 +217,14 @@ Result<std::optional<ReadPlan::FilePart>> ReadPlan::in_file(ReadMode mode) {
   if (end.position < from + kLeastInFile) return std::nullopt;
   const auto file = state.view.log_file(state.segment, mode);
   if (!file) return gone_or(file);
+  if (mode == ReadMode::kCached && is_unchecked(**file, from, end.position))
+    return fail(Errc::kWouldBlock, "read from the disk, and not checked yet");
   const Residency residency = (*file)->residency(from, end.position - from);
   if (residency == Residency::kUnknown) return std::nullopt;
   if (mode == ReadMode::kBlocking) {
+    const uint64_t ahead = end_of_read_ahead(**file, from, end.position, state.view.end_of(state.segment));
     TRIBUTARY_ASSIGN(end, state.check_in_file(**file, end));
+    note_checked(**file, from, end.position, ahead);
   } else if (residency == Residency::kNotCached) {
     return fail(Errc::kWouldBlock, "not in the page cache");
   }
