@@ -35,21 +35,23 @@ class Cursor {
     uint64_t value = 0;
     return advance(read_varint64({at_, end_}, value)) ? unzigzag64(value) : 0;
   }
-  std::optional<ByteView> read_nullable_bytes() {
+  void read_nullable_bytes(std::optional<ByteView>& empty) {
     const int32_t size = read_varint();
-    if (size == -1) return std::nullopt;
+    if (size == -1) return;
     if (size < 0 || static_cast<size_t>(size) > left()) {
       give_up();
-      return std::nullopt;
+      return;
     }
-    const ByteView bytes(at_, static_cast<size_t>(size));
+    empty.emplace(at_, static_cast<size_t>(size));
     at_ += size;
-    return bytes;
   }
   Header read_header() {
-    const auto key = read_nullable_bytes();
+    std::optional<ByteView> key;
+    read_nullable_bytes(key);
     if (!key) give_up();
-    return {as_text(key.value_or(ByteView{})), read_nullable_bytes()};
+    Header header{as_text(key.value_or(ByteView{})), std::nullopt};
+    read_nullable_bytes(header.value);
+    return header;
   }
 
  private:
@@ -76,8 +78,8 @@ bool read_record(ByteView body, RecordView& record) {
   record.attributes = in.read_int8();
   record.timestamp_delta = in.read_varlong();
   record.offset_delta = in.read_varint();
-  record.key = in.read_nullable_bytes();
-  record.value = in.read_nullable_bytes();
+  in.read_nullable_bytes(record.key);
+  in.read_nullable_bytes(record.value);
   record.header_count = in.read_varint();
   if (record.header_count < 0 || static_cast<size_t>(record.header_count) > in.left() / kMinHeaderSize)
     return false;
@@ -88,18 +90,25 @@ bool read_record(ByteView body, RecordView& record) {
 
 }  // namespace
 
+// The fields are written straight into the result. To copy a struct that was just filled stalls the processor
+// for longer than it takes to read the record.
 std::optional<RecordView> RecordIterator::next() {
-  if (left_ <= 0 || failed_) return std::nullopt;
+  std::optional<RecordView> record(std::in_place);
+  if (left_ <= 0 || failed_) {
+    record.reset();
+    return record;
+  }
+
   Cursor in(rest_);
   const int32_t size = in.read_varint();
-  RecordView record;
   if (in.failed() || size < 0 || static_cast<size_t>(size) > in.left() ||
-      !read_record({in.position(), static_cast<size_t>(size)}, record)) {
+      !read_record({in.position(), static_cast<size_t>(size)}, *record)) {
     failed_ = true;
-    return std::nullopt;
+    record.reset();
+    return record;
   }
   const size_t whole = rest_.size() - in.left() + static_cast<size_t>(size);
-  record.size = static_cast<int32_t>(whole);
+  record->size = static_cast<int32_t>(whole);
   rest_ = rest_.subspan(whole);
   --left_;
   return record;
