@@ -274,7 +274,10 @@ FetchAction MirrorPartition::on_source_offsets(Offset start, Offset end, Offset 
     doubt_source();
     return {Kind::kBackOff, -1, std::move(why)};
   }
-  note_source_end(end);
+  // Only a fetch tells whether the source was trimmed, so a promotion has to wait for one.
+  const storage::Log& log = partition_.log();
+  const bool may_be_trimmed = log.start_offset() < std::min(shifts().behind(start), log.end_offset());
+  may_be_trimmed ? void(source_end_ = end) : note_source_end(end);
   if (state_ == MirrorState::kInit && partition_.log().end_offset() == 0)
     return begin_at(start, end, at_time);
   if (start > here) return shorter_end_ ? go_on_without_comparing() : skip_deleted({here, start});
