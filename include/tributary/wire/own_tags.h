@@ -73,7 +73,8 @@ inline constexpr uint32_t kCopyTag = 10'113;
 inline constexpr uint32_t kReopenedTag = 10'114;
 // An int64: DeleteRecords, and not retention, has removed the records below this offset. It is in responses
 // to the Fetch of a follower or a link, and next to the log start in ListOffsets if archive notes are wanted.
-// In Fetch, a second int64 may follow: the records below that offset had expired before.
+// In Fetch, a second int64 may follow: the records below that offset had expired before. In ListOffsets, it
+// says how far a short retention has purged the log, if that is further.
 inline constexpr uint32_t kDeletedTag = 10'112;
 // For a partition in AlterPartition, without a value: the leader has emptied its log, and needs a new epoch.
 inline constexpr uint32_t kNewEpochTag = 10'111;

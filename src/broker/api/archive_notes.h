@@ -30,11 +30,12 @@ class ArchiveNoteWriter {
   void add(wire::UnknownTags& answer_tags, const Error& error) {
     add(answer_tags, {.fault = error.message, .is_damaged = error.code == Errc::kCorruption});
   }
-  void add_deleted(wire::UnknownTags& answer_tags, Offset until) {
+  void add_deleted(wire::UnknownTags& answer_tags, Offset until, Offset purged_until) {
     if (!is_wanted_) return;
     const Lock lock(mutex_);
-    std::vector<uint8_t>& bytes = encoded_.emplace_back(sizeof until);
+    std::vector<uint8_t>& bytes = encoded_.emplace_back(sizeof until * (purged_until > until ? 2 : 1));
     store_be(bytes.data(), until);
+    if (purged_until > until) store_be(bytes.data() + sizeof until, purged_until);
     answer_tags.add(wire::kDeletedTag, bytes);
   }
 

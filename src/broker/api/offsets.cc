@@ -267,7 +267,8 @@ void answer_offset(Shard& here, replica::Partition& partition, const Question& q
         question.notes.add(answer.unknown_tags, restored->notes);
       return done();
     case kEarliest:
-      question.notes.add_deleted(answer.unknown_tags, partition.deleted_until());
+      question.notes.add_deleted(answer.unknown_tags, partition.deleted_until(),
+                                 partition.log().purged_until());
       if (reads_archive) return find_start(here, partition, question, answer, std::move(done));
       [[fallthrough]];
     case kEarliestLocal:

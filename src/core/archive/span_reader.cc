@@ -55,7 +55,10 @@ Status SpanReader::locate(const RecordedEnds& recorded) {
   begin_ = std::min(begin_, end_);
   std::erase_if(gaps_, [this](const OffsetRange& gap) { return !may_be_in_span(gap); });
   has_open_end_ = lacks_end_mark(stored) && may_be_in_span({stored_end, INT64_MAX});
-  const auto compacted = stored.compacted.upper_bound(begin_);
+  // An operator who accepts missed tombstones has written them again, at the end of the log.
+  const auto compacted =
+      std::find_if(stored.compacted.upper_bound(begin_), stored.compacted.end(),
+                   [this](const auto& one) { return !one.second || span_.until < INT64_MAX; });
   compacted_from_.reset();
   if (compacted != stored.compacted.end() && compacted->first < end_) compacted_from_ = compacted->first;
   diverged_from_ = stored.diverged < end_ ? stored.diverged : std::nullopt;

@@ -103,7 +103,8 @@ class TopicVerdict {
         "missing";
     if (!topic_.is_replaced && !partition.is_end_accepted) {
       if (!accepts) {
-        add_failure(index, "unknown_end", text + "; start the brokers that had it, or use --accept-gaps");
+        add_failure(index, "unknown_end",
+                    text + "; start any broker that had it and is down, or use --accept-gaps");
         return {};
       }
       const reports::Address address{survey_.cluster, topic_.name, topic_.id, index};

@@ -68,17 +68,43 @@ Status await_trim_marks(Session& session, ArchiveSource source, const Metadata& 
     if (!Cluster::pause(end))
       return fail(
           Errc::kBusy,
-          fmt::format("{} was trimmed, but the archive has no note of that yet; see 'archive status', or "
-                      "restore the trimmed records too with --include-deleted",
-                      archived.name));
+          fmt::format(
+              "{} was trimmed or purged, but the archive has no note of that yet; see 'archive status', or "
+              "restore the trimmed records too with --include-deleted",
+              archived.name));
     TRIBUTARY_ASSIGN(archived, find_archived_topic(session, source, archived.name, archived.id));
   }
   return {};
 }
 
+// The last uploads of a deleted topic also note its trims. They may still be failing when the store is back.
+Status await_end_marks(Session& session, ArchiveSource source, ArchivedTopic& archived) {
+  if (archived.open_ends.empty() && !source.has_span()) return {};
+  const auto is_uploading = [&] {
+    const auto status = read_archive_status(session);
+    return status && status->cluster_id == source.cluster && status->last_uploads > 0;
+  };
+  if (!is_uploading()) return {};
+  const Deadline end = session.cluster().deadline();
+  bool is_late = false;
+  while (!is_late && is_uploading()) is_late = !Cluster::pause(end);
+  if (is_late && !source.includes_deleted)
+    return fail(
+        Errc::kBusy,
+        fmt::format("the brokers cannot finish the archive of deleted topics, so it may lack the last "
+                    "records and the trims of {}; see 'archive status', or restore what it has with "
+                    "--include-deleted",
+                    archived.name));
+  source.names_namesakes = false;
+  TRIBUTARY_ASSIGN(archived, find_archived_topic(session, source, archived.name, archived.id));
+  if (is_late && archived.deleted == 0)
+    archived.deleted = session.now();  // so that an unknown end is reported
+  return {};
+}
+
 Status compare_with_original(Session& session, const ArchiveSource& source, RestoreOrder& order) {
   TRIBUTARY_ASSIGN(const auto original, find_original(session, order.archived));
-  if (!original) return {};
+  if (!original) return await_end_marks(session, source, order.archived);
   if (!source.includes_deleted) TRIBUTARY_TRY(await_trim_marks(session, source, *original, order.archived));
   note_later_records(session, source, order.archived, *original);
   return {};

@@ -115,8 +115,9 @@ Status ask_leaders(Cluster& cluster, const Metadata& topics, wire::ListOffsetsRe
         offsets[id] = {partition.error_code, partition.offset, notes.has_value(),
                        notes.value_or(wire::ArchiveNotes{})};
         const auto deleted = wire::find_own_tag(partition.unknown_tags, wire::kDeletedTag);
-        if (deleted && deleted->size() == sizeof(Offset))
-          offsets[id].deleted_until = load_be<Offset>(deleted->data());
+        if (deleted &&
+            deleted->size() >= sizeof(Offset))  // a purge counts too, and follows if it goes further
+          offsets[id].deleted_until = load_be<Offset>(deleted->last(sizeof(Offset)).data());
         // The broker has repeated its requests to the store already.
         if (is_worth_a_retry(partition.error_code) && !notes) again.insert(id);
       }

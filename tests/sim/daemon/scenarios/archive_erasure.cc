@@ -60,6 +60,61 @@ void trimmed_while_the_store_fails(Site& site) {
   EXPECT(restored(site, "copy") == Words(Range{100, 200}));
 }
 
+void restore_waits_for_the_marks_of_a_deleted_topic(Site& site) {
+  back_up(site, 2);
+  deny("PUT", "/orders/");
+  site.tool("topic trim-prefix orders -o 100 --no-confirm");
+  site.tool("topic delete orders");
+  os::sleep(kMinute);
+  says(site.attempt("restore orders --into copy --timeout 3s"), 1, {"cannot finish", "--include-deleted"});
+  says(site.attempt("restore orders --into whole --include-deleted --timeout 3s"), 1, {"gap at its end"});
+  admit_all();
+  EXPECT(restored(site, "copy") == Words(Range{100, 200}));
+}
+
+void restore_waits_for_the_mark_of_a_purge(Site& site) {
+  back_up(site, 2);
+  site.tool("topic alter-config orders --set retention.ms=1");
+  leave_disks(site, "orders", 200);
+  deny("PUT", "/trimmed-");
+  site.tool("topic alter-config orders --delete retention.ms");
+  os::sleep(kSecond);
+  says(site.attempt("restore orders --into copy --timeout 3s"), 1, {"purged"});
+  admit_all();
+  write_hour(site, "orders", 2);
+  wait_for_upload("orders", 300);
+  EXPECT(restored(site, "copy") == Words(Range{200, 300}));
+}
+
+void promotion_follows_a_trim_to_the_end(Site& site) {
+  site.start_alone(1);
+  site.start_alone(2);
+  const Operator source = site.via(1), target = site.via(2);
+  for (const char* topic : {"copied", "behind"}) {
+    source.tool("topic create {} -p 1", topic);
+    source.produce(topic, Range{0, 10});
+  }
+  std::ofstream("link.json") << Json{{"bootstrap", {site.address(1)}},
+                                     {"flows", {{{"topics", "copied|behind"}, {"lost", "gap"}}}}};
+  target.tool("link create eu --file link.json");
+  for (const char* topic : {"copied", "behind"}) {
+    EVENTUALLY(target.attempt("topic describe {}", topic));
+    target.expect_records(topic, Range{0, 10});
+  }
+  target.tool("topic alter-config behind --set retention.ms=-1");
+  target.tool("link pause eu");
+  source.produce("behind", Range{10, 20});
+  for (const char* topic : {"copied", "behind"})
+    source.tool("topic trim-prefix {} -o end --no-confirm", topic);
+  target.tool("link promote eu");
+  target.tool("link resume eu");
+  for (const char* topic : {"copied", "behind"}) {
+    EVENTUALLY(target.feed("20\n").attempt("produce {}", topic));
+    target.expect_records(topic, Range{20, 21});
+  }
+  EXPECT(target.partition("behind").end == 21);
+}
+
 void purged_by_retention(Site& site) {
   back_up(site, 2);
   site.tool("topic alter-config orders --set retention.ms=1");
@@ -328,18 +383,27 @@ void mirror_has_the_records_of_a_second_restore(Site& site) {
   }
 }
 
-const Subject kSubject("archive-erasure",
-                       {SCENARIO(trimmed_records), SCENARIO(trimmed_while_the_store_fails),
-                        SCENARIO(purged_by_retention), SCENARIO(purged_by_restarts),
-                        SCENARIO(trimmed_while_not_archived), SCENARIO(trim_outlasts_its_topic_and_a_restart),
-                        SCENARIO(purged_while_not_archived),
-                        SCENARIO(trims_of_other_topics_leave_the_bucket_alone),
-                        SCENARIO(trim_of_tiered_records_reaches_an_idle_mirror),
-                        SCENARIO(purge_outlasts_restarts_and_an_outage),
-                        SCENARIO(raised_retention_keeps_the_backup), SCENARIO(tiered_retention_is_raised),
-                        SCENARIO(deleted_keys), SCENARIO(exact_time_range),
-                        SCENARIO(transactions_end_after_the_range), SCENARIO(records_without_timestamps),
-                        SCENARIO(name_is_taken_again), SCENARIO(mirror_has_the_records_of_a_second_restore)});
+const Subject kSubject("archive-erasure", {SCENARIO(trimmed_records),
+                                           SCENARIO(trimmed_while_the_store_fails),
+                                           SCENARIO(purged_by_retention),
+                                           SCENARIO(purged_by_restarts),
+                                           SCENARIO(trimmed_while_not_archived),
+                                           SCENARIO(trim_outlasts_its_topic_and_a_restart),
+                                           SCENARIO(restore_waits_for_the_marks_of_a_deleted_topic),
+                                           SCENARIO(restore_waits_for_the_mark_of_a_purge),
+                                           SCENARIO(promotion_follows_a_trim_to_the_end),
+                                           SCENARIO(purged_while_not_archived),
+                                           SCENARIO(trims_of_other_topics_leave_the_bucket_alone),
+                                           SCENARIO(trim_of_tiered_records_reaches_an_idle_mirror),
+                                           SCENARIO(purge_outlasts_restarts_and_an_outage),
+                                           SCENARIO(raised_retention_keeps_the_backup),
+                                           SCENARIO(tiered_retention_is_raised),
+                                           SCENARIO(deleted_keys),
+                                           SCENARIO(exact_time_range),
+                                           SCENARIO(transactions_end_after_the_range),
+                                           SCENARIO(records_without_timestamps),
+                                           SCENARIO(name_is_taken_again),
+                                           SCENARIO(mirror_has_the_records_of_a_second_restore)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::archive_erasure
