@@ -4,8 +4,10 @@
 #include <spdlog/spdlog.h>
 
 #include "security/lockout.h"
+#include "tributary/base/parse_number.h"
 #include "tributary/control/adoption.h"
 #include "tributary/control/metadata_version.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 namespace {
@@ -139,6 +141,7 @@ void ClusterMember::show() {
   const bool hurries = news && somebody_leaves(*acted_on_);
   if (hurries) life_.note_leaver(now_ms());
   if (news) events_.on_image(acted_on_);
+  begin_leases();
   const Status kept = follower_.keep_snapshots(source_.quorum(), *options_.values, options_.clock->wall_ms());
   if (!kept) say(metadata_faults_, kept.error().message);
   if (hurries || life_.state() == control::BrokerLife::kStarting) live();
@@ -218,8 +221,7 @@ void ClusterMember::take_life(const Response* answer) {
   look_for_lockout(answer);
   if constexpr (std::is_same_v<Response, wire::BrokerHeartbeatResponse>) {
     if (answer != nullptr && answer->error_code == wire::ErrorCode::kNone && !options_.is_single_node) {
-      const int64_t until_ms = answer->is_fenced ? 0 : asked_ms_ + kLeaseMs;
-      if (wants_lease_) events_.on_lease(grants_leases_ ? until_ms : INT64_MAX);
+      if (wants_lease_) take_lease(*answer);
       // If the answer comes after the fencing, the cause is more likely a cut than a busy machine.
       if (!answer->is_fenced) delays_.note_answer(controller_channel_->round_trip());
     }
@@ -232,8 +234,31 @@ void ClusterMember::take_life(const Response* answer) {
   live();
 }
 
+// An election can move a partition from a broker that is not fenced. So a lease counts only once the broker
+// has the metadata that the controller had when it responded.
+void ClusterMember::take_lease(const wire::BrokerHeartbeatResponse& answer) {
+  constexpr size_t kMostWaiting = 100;
+  if (!grants_leases_ || answer.is_fenced) {
+    leases_.clear();
+    return events_.on_lease(grants_leases_ ? 0 : INT64_MAX);
+  }
+  const auto needed = wire::find_own_tag(answer.unknown_tags).value_or(ByteView());
+  if (leases_.size() == kMostWaiting) leases_.pop_back();
+  leases_.push_back({parse_number<Offset>(as_text(needed)).value_or(-1), asked_ms_ + kLeaseMs});
+  begin_leases();
+}
+
+void ClusterMember::begin_leases() {
+  const auto last = std::ranges::find_if(leases_.rbegin(), leases_.rend(),
+                                         [this](const Lease& one) { return one.needed <= life_.applied(); });
+  if (last == leases_.rend()) return;
+  events_.on_lease(last->until_ms);
+  leases_.erase(leases_.begin(), last.base());
+}
+
 void ClusterMember::give_up_lease() {
   wants_lease_ = false;
+  leases_.clear();
   if (!options_.is_single_node) events_.on_lease(0);
 }
 

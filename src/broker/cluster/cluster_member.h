@@ -3,6 +3,7 @@
 // block on the log's disk.
 #pragma once
 #include <atomic>
+#include <deque>
 #include <functional>
 #include <memory>
 #include "tributary/net/timer.h"
@@ -97,6 +98,8 @@ class ClusterMember {
   void live();
   template <typename Response>
   void take_life(const Response* answer);
+  void take_lease(const wire::BrokerHeartbeatResponse& answer);
+  void begin_leases();
   void note_life();
   void say_life();
   void wait_until(int64_t until_ms);
@@ -126,6 +129,11 @@ class ClusterMember {
   bool awaits_logs_ = options_.life.previous_epoch >= 0;
   int64_t asked_ms_ = 0;
   std::optional<Endpoint> greeted_by_;
+  struct Lease {
+    Offset needed = 0;  // of the metadata
+    int64_t until_ms = 0;
+  };
+  std::deque<Lease> leases_;  // that have not begun
   bool wants_lease_ = true;
   bool grants_leases_ = false;  // the active controller is one of this program
   bool ended_ = false;

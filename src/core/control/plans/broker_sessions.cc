@@ -333,6 +333,10 @@ Planned<BrokerHeartbeatResponse> BrokerSessions::heartbeat(const OperationContex
   quiet_until_ms_ = std::min({quiet_until_ms_, end_of(*broker), session.suspect_ms});
   session.applied = request.current_metadata_offset;
   disks_[broker->id] = disk_use_in(request);
+  // The broker's lease begins when it has this offset: see ClusterMember::take_lease().
+  if (is_tributary(broker->features))
+    planned.response.unknown_tags.add(wire::kOwnTag,
+                                      as_bytes(context.arena.keep(std::to_string(context.image.offset()))));
   take_logs(context, request, planned.response);
   planned.response.is_caught_up = session.applied >= broker->epoch;
   planned.response.is_fenced = broker->fenced;
