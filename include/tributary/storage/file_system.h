@@ -57,7 +57,7 @@ class File {
 
   // The part of a segment that the kernel may have read ahead for consumers, and that no fetch has checked.
   struct alignas(8) Unchecked {
-    uint32_t from = 0, until = 0;
+    uint32_t from, until;
   };
   mutable std::atomic<Unchecked> unchecked;
 };
