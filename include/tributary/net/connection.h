@@ -118,6 +118,7 @@ class Connection final
   void want_input();
   bool can_read() const;
   void on_readable();
+  void await_rest_of_frame();
   void on_end_of_input();
   void close_if_finished();
   // `to_partial` bytes have arrived in the incomplete frame's buffer; `bytes` are in `chunk`.
@@ -195,6 +196,7 @@ class Connection final
   BufferPtr partial_;
   size_t partial_filled_ = 0;
   size_t partial_wanted_ = 0;  // prefix included; 0 while the prefix itself is incomplete
+  int low_water_ = 1;          // SO_RCVLOWAT
   BufferPtr backlog_;
   ByteView backlog_bytes_;
   size_t incoming_held_ = 0;  // of the partial frame memory, until the frame is dispatched

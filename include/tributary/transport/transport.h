@@ -33,6 +33,8 @@ class Transport {
   virtual Result<std::optional<size_t>> receive(std::span<iovec> pieces) = 0;
   // Returns true if receive() has more, although the socket may not be readable.
   virtual bool has_input() const = 0;
+  // Returns how many bytes the socket must deliver at least, until receive() can return `wanted` more.
+  virtual size_t missing_for(size_t wanted) const = 0;
   // Returns how many bytes have reached the socket, or 0 if it is full. The next call must begin with the
   // bytes that were not sent, and may have more behind them. `more`: another call follows at once.
   virtual Result<size_t> send(std::span<iovec> pieces, bool more) = 0;

@@ -20,8 +20,8 @@ constexpr size_t kSmall = 16 * 1024;
 constexpr size_t kPartialGrowth = 16;
 constexpr size_t kMaxPieces = 64;
 // The most bytes of a file that are sent at once, after a check that they are in the page cache.
-constexpr size_t kFileWindow = 256 * 1024;
-constexpr size_t kBytesPerTurn = kFileWindow;  // other connections wait while these are sent
+constexpr size_t kFileWindow = 1 << 20;
+constexpr size_t kBytesPerTurn = 256 * 1024;  // after these, the other connections get their turn
 // A follower has to get what many producers bring in a turn.
 constexpr size_t kUrgentBytesPerTurn = 16 * kBytesPerTurn;
 constexpr int64_t kStallNs = 10'000'000;  // sending from the page cache takes far less
@@ -214,7 +214,18 @@ void Connection::on_readable() {
   in_chunk += received - to_partial;
   input.use(in_chunk);
   take_input(to_partial, input.chunk(), unused.first(in_chunk));
+  if (!closed_) await_rest_of_frame();
   if (can_read() && transport_->has_input()) schedule_flush();
+}
+
+// Otherwise the kernel would wake this thread for each packet of a large request.
+void Connection::await_rest_of_frame() {
+  constexpr size_t kLeastWorthIt = 8 * 1024, kMost = ChunkPool::kChunkSize / 2;
+  const size_t wanted = partial_ && partial_wanted_ != 0 ? partial_wanted_ - partial_filled_ : 0;
+  const size_t missing = wanted < kLeastWorthIt ? 0 : transport_->missing_for(wanted);
+  const int bytes = missing < kLeastWorthIt ? 1 : static_cast<int>(std::min(missing, kMost));
+  if (std::exchange(low_water_, bytes) != bytes)
+    ::setsockopt(socket_, SOL_SOCKET, SO_RCVLOWAT, &bytes, sizeof bytes);
 }
 
 // A client may stop sending but still read, so its requests are answered. Those that only wait end at once.
@@ -477,14 +488,14 @@ bool Connection::send_from_file() {
   Unsent& unsent = outbox_.front();
   FilePart& part = unsent.answer->files[unsent.files_sent];
   const size_t left = unsent.pieces.front().size();
-  const size_t size = std::min(left, kFileWindow);
+  const bool copies = !transport_->can_send_files();
+  const size_t size = std::min(left, copies ? thread_.file_window().size() : kFileWindow);
   const int64_t begun_ns = thread_.now_ns();
   if (!std::exchange(read_ahead_, false) && begun_ns >= part.cached_until_ns &&
       part.file->residency(part.position, size) != storage::Residency::kCached) {
     read_ahead(part, size);
     return false;
   }
-  const bool copies = !transport_->can_send_files();
   const Result<size_t> sent =
       copies ? send_copy(part, size) : part.file->send_to(socket_, part.position, size);
   if (thread_.now_ns() - begun_ns > kStallNs) thread_.net_probe().sendfile_stalls.add_unshared();
@@ -499,8 +510,7 @@ bool Connection::send_from_file() {
 
 // TLS needs the bytes in memory. They are read piece by piece, so a large response still holds none.
 Result<size_t> Connection::send_copy(const FilePart& part, size_t size) {
-  const MutableBytes window = thread_.file_window();
-  const MutableBytes bytes = window.first(std::min(size, window.size()));
+  const MutableBytes bytes = thread_.file_window().first(size);
   const auto read = part.file->read_at(part.position, bytes, storage::ReadMode::kBlocking);
   if (!read || *read < bytes.size())
     return fail(Errc::kCorruption,

@@ -15,6 +15,7 @@ class Plaintext final : public Transport {
   Result<Wait> handshake() override { return Wait::kNothing; }
   std::optional<std::string> client_name() const override { return std::nullopt; }
   bool has_input() const override { return false; }
+  size_t missing_for(size_t wanted) const override { return wanted; }
   bool can_send_files() const override { return true; }
 
   // Most reads and writes have one piece, for which recv() and send() are cheaper.

@@ -74,6 +74,9 @@ class TlsTransport final : public Transport {
   std::optional<std::string> client_name() const override { return client_name_; }
   bool can_send_files() const override { return false; }
   bool has_input() const override { return has_records() || (end_ && !end_reported_); }
+  size_t missing_for(size_t wanted) const override {
+    return has_input() ? 0 : wanted - std::min(wanted, undecrypted_);
+  }
 
   Result<Wait> handshake() override {
     if (end_) return tl::unexpected(*end_);
@@ -263,6 +266,7 @@ class TlsTransport final : public Transport {
     while (room.left() != 0 && has_records()) {
       const MutableBytes piece = room.front();
       size_t size = 0;
+      const size_t offered = pipe_.input().size();
       pipe_.was_starved();
       if (SSL_read_ex(ssl_.get(), piece.data(), piece.size(), &size) == 1) {
         room.skip(size);
@@ -270,6 +274,7 @@ class TlsTransport final : public Transport {
       } else if (!pipe_.was_starved()) {
         end_ = failure();
       }
+      undecrypted_ = size > 0 ? 0 : undecrypted_ + offered - pipe_.input().size();
       has_decrypted_ = size == piece.size() && SSL_pending(ssl_.get()) > 0;
     }
   }
@@ -311,6 +316,7 @@ class TlsTransport final : public Transport {
   bool established_ = false;
   bool has_received_ = false;
   bool has_decrypted_ = false;  // OpenSSL has the rest of a record
+  size_t undecrypted_ = 0;      // it has read these since the end of the last record with data
   std::optional<std::string> client_name_;
   size_t encrypted_ = 0;  // bytes at the start of the next send() that are in the pipe already
   size_t records_ = 0;

@@ -62,6 +62,28 @@ TEST_P(TlsTransportTest, CarriesAnyPiecesAndReportsOnlyWhatHasReachedTheSocket) 
   }
 }
 
+// An owner that waited for more would wait for ever.
+TEST_P(TlsTransportTest, MissesNoMoreBytesThanThePeerStillSends) {
+  std::mt19937 random(1);
+  const Link both = link();
+  const int inlet = both.client->descriptor(), outlet = both.server->descriptor();
+  for (int round = 0; round < 100; ++round) {
+    size_t wanted = 1 + random() % 60'000;
+    ASSERT_TRUE(send_text(*both.client, std::string(wanted, 'x')));
+    std::string held(70'000, '\0');
+    held.resize(static_cast<size_t>(::recv(outlet, held.data(), held.size(), 0)));
+    for (std::string_view rest = held; !rest.empty();) {
+      const size_t missing = both.server->missing_for(wanted);
+      ASSERT_LE(missing, rest.size()) << "round " << round;
+      ASSERT_GT(missing + 200, rest.size()) << "round " << round;
+      rest.remove_prefix(static_cast<size_t>(::send(inlet, rest.data(), 1 + random() % rest.size(), 0)));
+      while (both.server->has_input() || socket_has_bytes(*both.server))
+        wanted -= receive_text(*both.server, 1 + random() % 20'000).size();
+    }
+    ASSERT_EQ(wanted, 0U);
+  }
+}
+
 TEST_P(TlsTransportTest, GathersSmallPiecesIntoOneRecord) {
   const Link both = link();
   std::string text(10, 'x');

@@ -241,6 +241,7 @@ int getpeername(int descriptor, sockaddr* address, socklen_t* size) {
 int setsockopt(int descriptor, int level, int option, const void* value, socklen_t) {
   return with<Socket>(descriptor, [&](Socket& socket) {
     const int number = *static_cast<const int*>(value);
+    if (level == SOL_SOCKET && option == SO_RCVLOWAT) socket.low_water = static_cast<size_t>(number);
     if (level == SOL_SOCKET && option == SO_KEEPALIVE) socket.keeps_alive = number != 0;
     if (level == IPPROTO_TCP && option == TCP_KEEPIDLE) socket.keep_alive_idle = number * os::kSecond;
     if (level == IPPROTO_TCP && option == TCP_USER_TIMEOUT) socket.user_timeout = number * os::kMillisecond;

@@ -26,7 +26,7 @@ uint32_t Socket::events() const {
   if (state_ == State::kDead)
     return EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLHUP | (error_ != 0 ? uint32_t{EPOLLERR} : 0);
   uint32_t events = unsent_bytes_ < buffer_bytes_ ? uint32_t{EPOLLOUT} : 0;
-  if (received_.size() > 0) events |= EPOLLIN;
+  if (received_.size() >= std::min(low_water, buffer_bytes_)) events |= EPOLLIN;
   if (has_received_end_) events |= EPOLLIN | EPOLLRDHUP | (has_sent_end_ ? uint32_t{EPOLLHUP} : 0);
   return events;
 }

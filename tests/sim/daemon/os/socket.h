@@ -30,6 +30,7 @@ class Socket final : public Resource, public std::enable_shared_from_this<Socket
   void break_off();
 
   Endpoint local, remote;
+  size_t low_water = 1;
   Nanos user_timeout = 0;
   bool keeps_alive = false;
   Nanos keep_alive_idle = 2 * kHour;
