@@ -128,7 +128,7 @@ int64_t SourceFetch::lag_ms(const link::Feed& feed) const {
 std::optional<int64_t> SourceFetch::complete_until(const link::Feed& feed, Offset written_end,
                                                    Offset committed_end) {
   Copy& copy = copies_.at(key_of(feed));
-  return copy.caught_up.complete_until({copy.target->next(), answered_ms(), written_end, committed_end});
+  return copy.caught_up.complete_until({copy.target->next(), told_ms(), written_end, committed_end});
 }
 
 void SourceFetch::set_back(const link::Feed& feed, const std::string& why) {
@@ -177,8 +177,8 @@ void SourceFetch::fetched(const Key& key, Partition& partition,
   const size_t bytes = part.records ? part.records->size() : 0;
   hold_back(bytes);
   if (part.error_code == ErrorCode::kNone) {
-    copy.lag.note(copy.target->source_end(), copy.target->next(), now_ms());
-    copy.caught_up.note_answer(part.high_watermark, copy.target->next(), now_ms());
+    copy.lag.note(copy.target->source_end(), copy.target->next(), told_ms());
+    copy.caught_up.note_answer(part.high_watermark, copy.target->next(), told_ms());
     copy.stall.note_answer(now_ms());
     stall_.note_answer(now_ms());
     find_lane(key, copy, bytes);

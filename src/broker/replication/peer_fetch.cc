@@ -257,6 +257,7 @@ void PeerFetch::prepare(wire::FetchResponse answer, std::function<void()> work,
 }
 
 void PeerFetch::take_partitions(const wire::FetchResponse& answer) {
+  told_ms_ = answered_ms_ - socket_->arrival_ms();
   const auto tasks = fetcher_.on_answer(answer, now_ms());
   for (const auto& topic : answer.responses) {
     for (const auto& part : topic.partitions) {

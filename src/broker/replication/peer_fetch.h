@@ -113,9 +113,10 @@ class PeerFetch {
     held_until_ms_ = std::max(held_until_ms_, now_ms() + time.count() / 1'000'000);
   }
   int64_t now_ms() const;
-  int64_t answered_ms() const {
-    return answered_ms_;
-  }  // when the last response arrived, or when this was created
+  // When the last response arrived, or when this was created.
+  int64_t answered_ms() const { return answered_ms_; }
+  // When the last response that was taken began to arrive. On a slow line, the peer may have more by its end.
+  int64_t told_ms() const { return told_ms_; }
 
   Shard& shard_;
 
@@ -180,7 +181,7 @@ class PeerFetch {
   OffsetLookups lookups_;
   OffsetLookups asked_;  // in progress
   bool pump_scheduled_ = false;
-  int64_t answered_ms_;
+  int64_t answered_ms_, told_ms_ = answered_ms_;
   std::optional<int64_t> failing_since_ms_;
   int64_t held_until_ms_ = 0;
   int32_t correlation_ = 0;

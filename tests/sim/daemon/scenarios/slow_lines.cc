@@ -42,6 +42,19 @@ void copy_backlog(Site& site, const char* mode) {
 void mirror(Site& site) { copy_backlog(site, "mirror"); }
 void aggregate(Site& site) { copy_backlog(site, "gather"); }
 
+// Each response takes 45 seconds, and says where the source ended when it began.
+void lag_of_long_responses(Site& site) {
+  for (const int node : {1, 2}) site.start_alone(node);
+  site.via(1).tool("topic create orders -p 1");
+  for (int record = 0; record < 2; ++record)
+    site.via(1).produce("orders", Range{record, record + 1, 900'000});
+  os::narrow(site[1].machine, site[2].machine, 20'000);
+  site.via(2).tool("link create other --source {} --topic orders", site.address(1));
+  EVENTUALLY(has(site.via(2).tool("topic list"), "orders"));
+  WITHIN(2 * kMinute, site.via(2).partition("orders").end == 1);
+  EXPECT(site.via(2).json("link describe other").at("partitions").at(0).at("lag_seconds") > 40);
+}
+
 // One batch takes longer than replica.socket.timeout.ms.
 void new_replica(Site& site) {
   site.separate({1}, {2, 3});
@@ -71,8 +84,8 @@ void archive(Site& site) {
   });
 }
 
-const Subject kSubject("slow-lines",
-                       {SCENARIO(mirror), SCENARIO(aggregate), SCENARIO(new_replica), SCENARIO(archive)});
+const Subject kSubject("slow-lines", {SCENARIO(mirror), SCENARIO(aggregate), SCENARIO(lag_of_long_responses),
+                                      SCENARIO(new_replica), SCENARIO(archive)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::slow_lines
