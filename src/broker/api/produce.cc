@@ -1,5 +1,7 @@
 // Produce: each partition's batch is staged on the shard that owns it; the answer goes out when the last one
 // is done.
+#include <spdlog/spdlog.h>
+
 #include <memory>
 
 #include "api/cut_off.h"
@@ -237,6 +239,13 @@ void note_producer(const Request& request, const Uuid& topic, ByteView batch) {
       .activity.producers_of(request.shard().index())
       .add({topic, request.client_id(), caller.principal.text, caller.host}, records, batch.size(),
            request.received_ns() / 1'000'000);
+}
+
+// librdkafka shows only the error code, which stands for several limits.
+void log_large_batch(Request& request, std::string_view why) {
+  if (!request.node().network.reject_log.allow(request.shard().now_ns())) return;
+  spdlog::info("refused a batch from client {:?} at {} with MESSAGE_TOO_LARGE: {}",
+               request.client_id().substr(0, 100), request.caller().host, why);
 }
 
 class ProduceOperation final : public replica::AppendObserver,
@@ -496,6 +505,7 @@ void ProduceOperation::refuse(uint32_t slot, const storage::AppendError& error) 
     shown.batch_index = record.index;
     if (!record.message.empty()) shown.batch_index_error_message = arena.keep(record.message);
   }
+  if (error.code == ErrorCode::kMessageTooLarge) log_large_batch(*request_, error.message);
   failed_ = true;
   misdirected_ |= error.code == ErrorCode::kNotLeaderOrFollower;
   done_one();

@@ -510,8 +510,10 @@ FetchAction GatherSource::select(const wire::BatchView& batch, size_t most_bytes
   if (read) return {};
   if (read.error().code == Errc::kWouldBlock) return {Kind::kInflate, -1, {}};
   if (read.error().code == Errc::kBusy) return {Kind::kBackOff, -1, read.error().message};
-  return fail(fmt::format("cannot read the source's batch at offset {}: {}", batch.base_offset(),
-                          read.error().message));
+  const bool is_large = read.error().code == Errc::kTooLarge;
+  return fail(fmt::format(
+      "cannot read the source's batch at offset {}: {}{}", batch.base_offset(), read.error().message,
+      is_large ? "; set max.decompressed.batch.bytes higher than that on this cluster's brokers" : ""));
 }
 
 FetchAction GatherSource::fail_at(const wire::BatchView& batch, const DeadLetter& record) {

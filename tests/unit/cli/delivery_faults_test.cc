@@ -96,7 +96,8 @@ TEST(DeliveryFaults, Refusal_NamesTheSettingBehindIt) {
     std::string_view setting, value;
     std::string text;
   } cases[] = {{RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, "max.message.bytes", "1000",
-                "MESSAGE_TOO_LARGE: the topic's max.message.bytes is 1000; raise it or send smaller records"},
+                "MESSAGE_TOO_LARGE: the topic's max.message.bytes is 1000; raise it or send smaller records. "
+                "A compressed batch must also fit the broker's max.decompressed.batch.bytes"},
                {RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE, "segment.bytes", "2000",
                 "RECORD_LIST_TOO_LARGE: the topic's segment.bytes is 2000; raise it or send smaller records"},
                {RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP, "message.timestamp.before.max.ms", "7",

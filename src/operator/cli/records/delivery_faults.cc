@@ -94,7 +94,8 @@ Result<std::string> DeliveryFaults::find_refusal(const RecordView& record, wire:
   const std::string topic(record.topic);
   switch (code) {
     case wire::ErrorCode::kMessageTooLarge:
-      return explain_size(topic, "max.message.bytes");
+      return explain_size(topic, "max.message.bytes",
+                          ". A compressed batch must also fit the broker's max.decompressed.batch.bytes");
     case wire::ErrorCode::kRecordListTooLarge:
       return explain_size(topic, "segment.bytes");
     case wire::ErrorCode::kInvalidRecord:
@@ -110,10 +111,11 @@ Result<std::string> DeliveryFaults::find_refusal(const RecordView& record, wire:
   }
 }
 
-Result<std::string> DeliveryFaults::explain_size(const std::string& topic, const std::string& limit) {
+Result<std::string> DeliveryFaults::explain_size(const std::string& topic, const std::string& limit,
+                                                 std::string_view more) {
   TRIBUTARY_ASSIGN(const std::string bytes, topic_config(topic, limit));
   if (bytes.empty()) return std::string();
-  return fmt::format("the topic's {} is {}; raise it or send smaller records", limit, bytes);
+  return fmt::format("the topic's {} is {}; raise it or send smaller records{}", limit, bytes, more);
 }
 
 // One bad record fails its whole batch.

@@ -25,7 +25,8 @@ class DeliveryFaults {
   Result<std::string> find_disk_fault(int32_t leader, const std::string& topic, int32_t partition);
   // Returns why the broker refused the record's batch, or an empty text if the error code says all.
   Result<std::string> find_refusal(const RecordView& record, wire::ErrorCode code);
-  Result<std::string> explain_size(const std::string& topic, const std::string& limit);
+  Result<std::string> explain_size(const std::string& topic, const std::string& limit,
+                                   std::string_view more = {});
   Result<std::string> explain_invalid_record(const std::string& topic, bool has_key);
   Result<std::string> explain_timestamp(const std::string& topic);
   Result<std::string> explain_topic(const std::string& topic);
