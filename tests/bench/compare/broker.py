@@ -37,6 +37,7 @@ class Broker:
         self.properties = {"auto.create.topics.enable": "false", "log.retention.ms": "-1"} | properties
         self.quick = options.quick
         self.environment, self._start_words = None, ()
+        self.metered: list[tuple[float, float]] = []  # CPU seconds of the broker, and of its compilers
 
     @property
     def is_kafka(self):
@@ -147,7 +148,9 @@ class Broker:
         used: dict = {}
         switches, compilers, cpu = self.context_switches(), self.compiler_seconds(), self.cpu_seconds()
         yield used
-        used["cpu_seconds"] = self.cpu_seconds() - cpu - (self.compiler_seconds() - compilers)
+        compiling = self.compiler_seconds() - compilers
+        used["cpu_seconds"] = self.cpu_seconds() - cpu - compiling
+        self.metered.append((used["cpu_seconds"], compiling))
         used["switches"] = self.context_switches() - switches
 
     def measured(self, mode, **options):

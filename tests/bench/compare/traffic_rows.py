@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from harness import ROOT
 
-from compare import floors, subjects
+from compare import floors, machine, subjects
 from compare.hot_rows import catch_up_once, requests
 from compare.rows import GB, MILLION, THREE_AND_KAFKA, Figure, Row
 from compare.tls import TlsBroker
@@ -36,6 +36,7 @@ def kcat(broker: TlsBroker, has_tls: bool, *words: object) -> int:
 def send(broker: TlsBroker, codec: str, has_tls: bool) -> float:
     """Returns the gigabytes before compression."""
     for _ in range(PASSES):
+        machine.touch_memory(256 << 20)  # some hosts take free pages back within seconds
         kcat(broker, has_tls, "-P", "-K", "\t", "-X", f"compression.codec={codec}", "-l", flights(broker.quick))
     return PASSES * flights(broker.quick).stat().st_size / 1e9
 
@@ -88,10 +89,10 @@ TRAFFIC_ROWS = [
     *(json_row(f"json-{codec}", f"JSON with {codec}", produce(codec), target)
       for codec, target in [("lz4", 0.45), ("snappy", 0.35), ("zstd", 0.5), ("gzip", 0.25)]),
     json_row("json-tls-consume", "a consumer reads JSON over TLS", consume, 0.35),
-    row("session-live", "4,000 produces of 1.2 KB a second, three live consumers with fetch sessions",
+    row("session-live", "three live consumers of 4,000 produce requests a second",
         requests("tail", "live", partitions=PARTITIONS, rate=4000, connections=4, batch_bytes=1200, consumers=3, from_end=1, sessions=1),
         Figure(MILLION, "CPU-s/M", 0.2), Figure("p50", "us p50"), Figure("fetches", "fetches a produce"), more=subjects.FLOORS[:1]),
-    *(row(name, f"a consumer with a fetch session reads 4 GB from {place}", catch_up_once(is_cached, sessions=1),
+    *(row(name, f"a consumer catches up from {place}", catch_up_once(is_cached, sessions=1),
           Figure(GB, "CPU-s/GB", target), Figure("with_consumer", "CPU-s/GB with the consumer"), Figure("s_per_gb", "s/GB", 1.0),
           more=subjects.FLOORS[:1])
       for name, place, is_cached, target in [("session-cached", "the page cache", True, 0.8), ("session-cold", "the disk", False, 1.0)]),

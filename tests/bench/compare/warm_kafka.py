@@ -22,11 +22,15 @@ DELETE_TOPICS = 20
 
 @contextlib.contextmanager
 def compiling(broker: Broker) -> Iterator[dict]:
-    """Afterwards the dictionary has the share of the CPU time that the JVM's compilers took."""
+    """Afterwards the dictionary has the share of the CPU time that the JVM's compilers took. If a part is metered, only that counts:
+    the creation and deletion of topics keep the compilers busy for many minutes."""
     found: dict = {}
+    broker.metered.clear()
     cpu, compilers = broker.cpu_seconds(), broker.compiler_seconds()
     yield found
-    found["compiling"] = (broker.compiler_seconds() - compilers) / (broker.cpu_seconds() - cpu)
+    compilers = broker.compiler_seconds() - compilers
+    parts = broker.metered or [(broker.cpu_seconds() - cpu - compilers, compilers)]
+    found["compiling"] = sum(part[1] for part in parts) / sum(map(sum, parts))
 
 
 class WarmKafka:
