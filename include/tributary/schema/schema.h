@@ -47,6 +47,7 @@ enum class Form : uint8_t {
   // These two write each map of Protobuf as map<…>. For other types they are the same as kPlain.
   kEntriesCounted,    // message indexes count the entry type of a map; earlier versions stored this text
   kEntriesUncounted,  // they do not
+  kByKind,  // only to compare Protobuf, as Java's client prints it: with the oneofs behind the other fields
 };
 
 // Confluent's compatibilityPolicy. It matters only for JSON Schema.

@@ -71,6 +71,46 @@ TEST_F(SchemaIdentity, TheEntryTypeOfAMap_KeepsItsMessageIndex) {
   EXPECT_EQ(decoded(1, std::string("\4\0\2\x08\7", 5)), R"({"charged":7})");
 }
 
+TEST_F(SchemaIdentity, ASchemaAsJavaPrintsIt_IsFound) {
+  const std::string entry = "{ option map_entry = true; string key = 1; string value = 2; }";
+  const std::pair<std::string, std::string> spellings[] = {
+      {"message M { oneof o { string a = 1; } int32 b = 2; }",
+       "message M { int32 b = 2; oneof o { string a = 1; } }"},
+      {"message M { message N { int32 n = 1; } map<string, N> m = 1; }",
+       "message M { map<string, N> m = 1; message N { int32 n = 1; } }"},
+      {"import public 'google/protobuf/any.proto'; import 'google/protobuf/empty.proto'; message M {}",
+       "import 'google/protobuf/empty.proto'; import public 'google/protobuf/any.proto'; message M {}"},
+      {"message M { map<string, string> tags = 1; }",
+       "message M { repeated tagsEntry tags = 1; message tagsEntry " + entry + " }"},
+      {"message M { map<string, string> my_ID = 1; }",
+       "message M { repeated .M.MyIdEntry my_ID = 1; message MyIdEntry " + entry + " }"}};
+  for (int subjects = 0; const auto& [registered, printed] : spellings) {
+    const std::string subject = std::to_string(++subjects);
+    const int id = call.add(subject, proto(registered));
+    EXPECT_EQ(call("POST /subjects/" + subject, proto(printed))["id"], id) << printed << call.message;
+  }
+}
+
+TEST_F(SchemaIdentity, AnotherOrderOfFieldsOrMessages_IsAnotherSchema) {
+  call.add("a", proto("message M { int32 a = 1; int32 b = 2; message X {} message Y {} }"));
+  EXPECT_FALSE(
+      call("POST /subjects/a", proto("message M { int32 b = 2; int32 a = 1; message X {} message Y {} }"))
+          .is_object());
+  EXPECT_FALSE(
+      call("POST /subjects/a", proto("message M { int32 a = 1; int32 b = 2; message Y {} message X {} }"))
+          .is_object());
+}
+
+TEST_F(SchemaIdentity, TextBeyondAscii_IsServedWithoutEscapes) {
+  const std::string fields = R"(optional string a = 1 [default = "Zürich 😀"];
+  optional bytes b = 2 [default = "\377"];
+  optional string c = 3 [default = "\\303\\274"];)";
+  const int id = call.add("a", typed("PROTOBUF", "message M { " + fields + " }"));
+  const std::string served = call(fmt::format("GET /schemas/ids/{}", id))["schema"];
+  EXPECT_THAT(served, HasSubstr(fields));
+  EXPECT_EQ(call("POST /subjects/a", typed("PROTOBUF", served))["id"], id);
+}
+
 TEST_F(SchemaIdentity, WhatOtherRegistriesAccept_IsDecoded) {
   int id = 0;
   for (const char* fields :

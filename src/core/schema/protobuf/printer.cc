@@ -30,8 +30,8 @@ std::string range_text(int first, int last, int highest) {
 
 class FilePrinter {
  public:
-  FilePrinter(const File& file, bool sorted, bool declares_entries)
-      : file_(file), sorted_(sorted), declares_entries_(declares_entries), scope_(file.package()) {
+  FilePrinter(const File& file, Order order, bool declares_entries)
+      : file_(file), order_(order), declares_entries_(declares_entries), scope_(file.package()) {
     values_.SetSingleLineMode(true);
     values_.SetHideUnknownFields(true);
     values_.SetUseShortRepeatedPrimitives(true);
@@ -75,7 +75,7 @@ class FilePrinter {
 
   template <typename Part, typename Key>
   void sort(std::vector<Part>& parts, Key key, size_t from = 0) const {
-    if (!sorted_) return;
+    if (order_ != Order::kSorted) return;
     std::sort(parts.begin() + from, parts.end(),
               [&](const Part& a, const Part& b) { return std::invoke(key, a) < std::invoke(key, b); });
   }
@@ -86,6 +86,8 @@ class FilePrinter {
     for (int i = 0; i < file_.weak_dependency_count(); ++i) kinds[file_.weak_dependency(i)] = "weak ";
     auto imports = parts_of(file_, &File::dependency, file_.dependency_count());
     sort(imports, &File::name);
+    if (order_ == Order::kByKind)
+      std::ranges::stable_partition(imports, [&](const File* one) { return !kinds.contains(one); });
     if (!imports.empty()) out_ += '\n';
     for (const File* import : imports)
       line(fmt::format("import {}{};", kinds[import], in_quotes(import->name())));
@@ -186,8 +188,12 @@ class FilePrinter {
   }
 
   void put_fields(std::vector<const Field*> fields, Nested& nested) {
-    const auto is_implying = [&](const Field* field) { return implies(field, nested); };
+    const bool is_by_kind = order_ == Order::kByKind;
+    const auto is_implying = [&](const Field* field) {
+      return implies(field, nested) && !(is_by_kind && field->is_map());
+    };
     sort(fields, &Field::number);
+    if (is_by_kind) std::ranges::stable_partition(fields, std::logical_not(), &Field::real_containing_oneof);
     std::set<const pb::OneofDescriptor*> written;
     for (const Field* field : fields) {
       const pb::OneofDescriptor* oneof = field->real_containing_oneof();
@@ -280,7 +286,8 @@ class FilePrinter {
   }
 
   const File& file_;
-  const bool sorted_, declares_entries_;
+  const Order order_;
+  const bool declares_entries_;
   std::string scope_;  // the package or message in which names are looked up
   pb::DynamicMessageFactory factory_;
   pb::TextFormat::Printer values_;
@@ -290,8 +297,8 @@ class FilePrinter {
 
 }  // namespace
 
-std::string print_file(const File& file, bool sorted, bool declares_entries) {
-  return FilePrinter(file, sorted, declares_entries).print();
+std::string print_file(const File& file, Order order, bool declares_entries) {
+  return FilePrinter(file, order, declares_entries).print();
 }
 
 std::string default_json_name(std::string_view name) {

@@ -5,9 +5,17 @@
 
 namespace tributary::schema::protobuf {
 
-// `sorted` orders imports, fields, enum values and reserved numbers. An enum's first value is its default,
-// and stays. With `declares_entries`, a map is a repeated field with a nested message.
-std::string print_file(const File& file, bool sorted, bool declares_entries);
+enum class Order : uint8_t {
+  kDeclared,
+  kSorted,  // imports, fields, enum values and reserved numbers; an enum's first value is its default, and
+            // stays
+  // As Confluent's Java client has it: public imports last, then plain fields, oneofs, and nested messages. A
+  // map<…> may get another index, so this is only for comparisons.
+  kByKind,
+};
+
+// With `declares_entries`, a map is a repeated field with a nested message.
+std::string print_file(const File& file, Order order, bool declares_entries);
 
 // Returns userId for user_id.
 std::string default_json_name(std::string_view name);

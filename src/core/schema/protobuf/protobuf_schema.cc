@@ -6,6 +6,7 @@
 #include "protobuf/printer.h"
 #include "protobuf/records.h"
 #include "protobuf/source.h"
+#include "protobuf/utf8_escapes.h"
 #include "tributary/base/text.h"
 #include "tributary/base/varint.h"
 
@@ -28,9 +29,9 @@ struct Compiled {
 // Earlier versions printed map<…> and counted the entries, so this tells the two apart.
 constexpr std::string_view kUncountedNote = "// Message indexes do not count the entries of maps.\n";
 
-std::string print_with(const File& file, Entries entries, bool sorted) {
+std::string print_with(const File& file, Entries entries, Order order) {
   const bool matters = do_entries_matter(file);
-  const std::string text = print_file(file, sorted, matters && entries == Entries::kCounted);
+  const std::string text = print_file(file, order, matters && entries == Entries::kCounted);
   return matters && entries == Entries::kUncounted ? text + '\n' + std::string(kUncountedNote) : text;
 }
 
@@ -54,9 +55,13 @@ class ProtobufSchema final : public Schema {
       return to_base64(descriptor.SerializeAsString());
     }
     if (!compiled_.is_printable) return compiled_.text;
-    if (form == Form::kEntriesCounted) return print_file(file, false, false);
-    if (form == Form::kEntriesUncounted) return print_with(file, Entries::kUncounted, false);
-    return form == Form::kNormalized ? print_with(file, compiled_.entries, true) : compiled_.text;
+    if (form == Form::kEntriesCounted) return print_file(file, Order::kDeclared, false);
+    if (form == Form::kEntriesUncounted) return print_with(file, Entries::kUncounted, Order::kDeclared);
+    if (form == Form::kByKind) {
+      const bool counts = do_entries_matter(file) && compiled_.entries == Entries::kCounted;
+      return print_file(file, Order::kByKind, counts);
+    }
+    return form == Form::kNormalized ? print_with(file, compiled_.entries, Order::kSorted) : compiled_.text;
   }
 
   Status to_json(ByteView data, std::string& out) const override {
@@ -221,10 +226,10 @@ Result<Compiled> build(std::string_view text, const std::vector<Import>& imports
   TRIBUTARY_ASSIGN(compiled.file, Linker(imports, *compiled.pool, changes).link(kOwnPath, source));
   compiled.is_printable = !changes.drops_options;
   if (do_entries_matter(*compiled.file) && !source.declares_entries() &&
-      text != print_file(*compiled.file, false, false))
+      without_utf8_escapes(text) != without_utf8_escapes(print_file(*compiled.file, Order::kDeclared, false)))
     compiled.entries = Entries::kUncounted;
-  compiled.text =
-      compiled.is_printable ? print_with(*compiled.file, compiled.entries, false) : std::string(text);
+  compiled.text = compiled.is_printable ? print_with(*compiled.file, compiled.entries, Order::kDeclared)
+                                        : std::string(text);
   return compiled;
 } catch (const pb::FatalException& failed_check) {
   return invalid("the Protobuf library rejects the schema: " + printable(failed_check.message()));

@@ -125,13 +125,34 @@ bool is_option(const pb::UninterpretedOption& option, std::string_view name) {
   return option.name_size() == 1 && !option.name(0).is_extension() && option.name(0).name_part() == name;
 }
 
+bool is_declared_entry(const pb::DescriptorProto& message) {
+  return std::ranges::any_of(message.options().uninterpreted_option(),
+                             [](const auto& one) { return is_option(one, "map_entry"); });
+}
+
 bool has_declared_entry(const pb::RepeatedPtrField<pb::DescriptorProto>& messages) {
-  return std::any_of(messages.begin(), messages.end(), [](const pb::DescriptorProto& message) {
-    const auto& options = message.options().uninterpreted_option();
-    return std::any_of(options.begin(), options.end(),
-                       [](const auto& one) { return is_option(one, "map_entry"); }) ||
-           has_declared_entry(message.nested_type());
+  return std::ranges::any_of(messages, [](const pb::DescriptorProto& message) {
+    return is_declared_entry(message) || has_declared_entry(message.nested_type());
   });
+}
+
+// The library demands LabelsEntry for the map `labels`, where Confluent's Java client writes labelsEntry.
+void rename_entries(pb::DescriptorProto& message) {
+  std::map<std::string, pb::DescriptorProto*, std::less<>> entries;
+  for (pb::DescriptorProto& nested : *message.mutable_nested_type()) {
+    if (nested.options().map_entry() || is_declared_entry(nested)) entries.emplace(nested.name(), &nested);
+    rename_entries(nested);
+  }
+  for (pb::FieldDescriptorProto& field : *message.mutable_field()) {
+    const size_t begin = field.type_name().rfind('.') + 1;
+    const std::string scope = field.type_name().substr(0, begin);
+    const auto entry = entries.find(field.type_name().substr(begin));
+    if (entry == entries.end() || !(scope.empty() || ('.' + scope).ends_with('.' + message.name() + '.')))
+      continue;
+    entry->second->set_name(default_json_name('_' + field.name()) + "Entry");
+    field.set_type_name(scope + entry->second->name());
+    entries.erase(entry);
+  }
 }
 
 // Newer compilers refuse only fields with the same name in JSON. Those keep their names, and so the refusal.
@@ -179,6 +200,7 @@ Status Source::read(std::string_view text) {
   const std::optional<std::string> bytes = from_base64(trim(text));
   TRIBUTARY_TRY(bytes ? read_descriptor(*bytes) : read_text(text));
   declares_entries_ = bytes.has_value() || has_declared_entry(file_.message_type());
+  for (pb::DescriptorProto& message : *file_.mutable_message_type()) rename_entries(message);
   file_.clear_name();
   file_.clear_source_code_info();
   return CostCheck(!bytes, option_cost_).check(file_, 0);

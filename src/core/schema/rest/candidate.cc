@@ -230,6 +230,9 @@ bool Candidate::has_references_of(const Version& version) const {
 VersionPtr Candidate::find_among(const std::vector<VersionPtr>& versions) const {
   const bool may_be_resolved = definition.type == Type::kAvro && definition.references.empty();
   const std::string own = ParseCache::fingerprint(*schema_, form_);
+  const std::string by_kind =
+      definition.type == Type::kProtobuf ? ParseCache::fingerprint(*schema_, Form::kByKind) : "";
+  VersionPtr reordered;
   const std::string resolved = may_be_resolved ? ParseCache::fingerprint(*schema_, Form::kResolved) : "";
   for (auto at = versions.rbegin(); at != versions.rend(); ++at) {
     const Definition& stored = *(*at)->definition;
@@ -240,8 +243,10 @@ VersionPtr Candidate::find_among(const std::vector<VersionPtr>& versions) const 
     if (has_references_of(**at) ? stored.text == definition.text || prints_as(form_, own)
                                 : may_be_resolved && prints_as(Form::kResolved, resolved))
       return *at;
+    if (!reordered && !by_kind.empty() && has_references_of(**at) && prints_as(Form::kByKind, by_kind))
+      reordered = *at;
   }
-  return find_respelled(versions);
+  return reordered ? reordered : find_respelled(versions);
 }
 
 // The order of Avro's properties has no meaning, and Karapace stores JSON Schema with sorted keys. Earlier

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "protobuf/utf8_escapes.h"
 #include "rest/configs.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
@@ -259,6 +260,8 @@ Answer<Json> Exchange::show_schema(const Version& version) const {
     if (!is_serialized) REST_TRY(need_references(*this, version));
     shown.text = (*schema)->print(is_serialized ? Form::kSerialized : Form::kResolved);
   }
+  if (shown.type == Type::kProtobuf && shown.text.contains('\\'))
+    shown.text = protobuf::without_utf8_escapes(shown.text);
   Json json{{"guid", to_text(version.guid)}};
   add_members(shown, json);
   return json;
