@@ -44,8 +44,11 @@ Result<HourlyTopicFolder> read_folder(ObjectStore& store, const HourlyTopic& top
 Result<std::vector<HourlyTopic>> list_namesakes(ObjectStore& store, const std::string& cluster_id,
                                                 const std::string& name);
 
-// Records that the topic's files go to the target.
+// Records that the topic's files go to the target, after check_time_zone().
 Status note_place(const HourlyTarget& target, const HourlyTopic& topic);
+// Fails if the cluster has written to the target's folder in another time zone: finished folders would get
+// the records of other hours. The first call stores the zone in CLUSTER/hourly-zone-CHECKSUM.
+Status check_time_zone(const HourlyTarget& target, const std::string& cluster_id);
 Status note_closed(ObjectStore& store, const HourlyTopic& topic);
 
 // Returns the topics whose files may have records of `topic`, in the same folders. Only a restored topic has

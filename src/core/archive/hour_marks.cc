@@ -140,6 +140,7 @@ bool HourMarks::is_waiting(TimestampMs now) const {
 
 Result<bool> HourMarks::advance(const HourlyProgress& progress, TimestampMs now) {
   if (!marked_until_) {
+    TRIBUTARY_TRY(check_time_zone(target_, topic_.cluster_id));
     TRIBUTARY_ASSIGN(const auto stored, read_marked_until(target_.store, topic_, now));
     marked_until_ = stored.value_or(first_turn_);
   }

@@ -16,9 +16,13 @@ namespace {
 constexpr std::string_view kPlaceNote = "files-", kClosedNote = "files-closed";
 
 // `/data/kafka/` and `data/kafka/` are the same folder.
-std::string place_note(std::string_view host, std::string_view folder) {
+uint32_t checksum_of(std::string_view host, std::string_view folder) {
   folder.remove_prefix(std::min(folder.find_first_not_of('/'), folder.size()));
-  return fmt::format("{}{:08x}", kPlaceNote, crc32c(as_bytes(fmt::format("{}/{}", host, folder))));
+  return crc32c(as_bytes(fmt::format("{}/{}", host, folder)));
+}
+
+std::string place_note(std::string_view host, std::string_view folder) {
+  return fmt::format("{}{:08x}", kPlaceNote, checksum_of(host, folder));
 }
 
 // HDFS has a note for each name node, so that another cluster need not name exactly the same ones.
@@ -144,9 +148,27 @@ Result<std::vector<HourlyTopic>> list_namesakes(ObjectStore& store, const std::s
 }
 
 Status note_place(const HourlyTarget& target, const HourlyTopic& topic) {
+  TRIBUTARY_TRY(check_time_zone(target, topic.cluster_id));
   for (const std::string& note : place_notes(target))
     TRIBUTARY_TRY(target.store.put(topic.prefix() + note, {}));
   return {};
+}
+
+Status check_time_zone(const HourlyTarget& target, const std::string& cluster_id) {
+  const std::string key = fmt::format("{}/hourly-zone-{:08x}", cluster_id, checksum_of("", target.folder));
+  const std::string own = target.options.zone.name();
+  const Status stored = target.store.put_new(key, as_bytes(own));
+  if (stored || stored.error().code != Errc::kExists) return stored;
+  TRIBUTARY_ASSIGN(const auto first, target.store.get(key, 0, 300));
+  if (as_text(first) == own) return {};
+  return fail(
+      Errc::kInvalidArgument,
+      fmt::format(
+          "the folders under {} are hours in the time zone {}, but tributary.archive.hourly.time.zone is {}, "
+          "so "
+          "finished folders would get the records of other hours. Set the time zone back, or also set a new "
+          "tributary.archive.hourly.prefix",
+          target.folder, as_text(first), own));
 }
 
 Status note_closed(ObjectStore& store, const HourlyTopic& topic) {

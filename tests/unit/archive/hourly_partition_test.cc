@@ -1,6 +1,7 @@
 // Each record gets into one hourly file: on time, after restores, and around gaps.
 #include "hourly_test.h"
 #include "sim/archive/store.h"
+#include "tributary/archive/hour_marks.h"
 #include "tributary/archive/hourly_backlog.h"
 
 namespace tributary::archive::test {
@@ -46,11 +47,25 @@ TEST_F(HourlyTiming, UnfinishedFiles_KeepTheirNamesWhenTheSettingsChange) {
   ASSERT_TRUE(store_.remove(decision + ".done"));  // the broker has stopped before this note
   target_.options.layout = HourlyLayout::kHive;
   target_.options.format = formats::FileFormat::kParquet;
-  target_.options.zone = load_zone("Asia/Kolkata").value();
   upload(topic, {5, 7}, oclock(1));
   ASSERT_TRUE(write(topic, oclock(3)));
   EXPECT_EQ(rows("files/t/hourly/"), values_in({{0, 5}}));
   EXPECT_EQ(rows("files/t/dt="), values_in({{5, 7}}));
+}
+
+TEST_F(HourlyTiming, AnotherTimeZone_NeedsAnotherFolder) {
+  const HourlyTopic first = create();
+  upload(first, {0, 5}, oclock(1));
+  ASSERT_TRUE(write(first, oclock(3)));
+  target_.options.zone = load_zone("Etc/GMT+5").value();
+  const HourlyTopic second = create();
+  upload(second, {0, 2}, oclock(6));
+  EXPECT_THAT(write(second, oclock(9)).error().message, testing::HasSubstr("hours in the time zone UTC"));
+  EXPECT_FALSE(HourMarks(target_, second, oclock(9)).advance({}, oclock(9)));
+  EXPECT_EQ(rows(), values_in({{0, 5}}));
+  target_.folder = "west/";
+  ASSERT_TRUE(write(second, oclock(9)));
+  EXPECT_EQ(rows("west/"), values_in({{0, 2}}));
 }
 
 TEST_F(HourlyRestore, SameName_AddsOnlyWhatHadNoFiles) {
