@@ -6,6 +6,7 @@
 #pragma once
 #include <map>
 
+#include "tributary/archive/registered_keys.h"
 #include "tributary/archive/topic_columns.h"
 #include "tributary/formats/merged_columns.h"
 #include "tributary/formats/row_writer.h"
@@ -19,7 +20,7 @@ class RegisteredColumns {
   static constexpr size_t kMostSchemas = 1000;  // records with further ones are not decoded
 
   // Asks options.catalog for the schemas of the records, and adds their columns to the topic's list. Fails if
-  // the catalog cannot tell now.
+  // the catalog cannot tell now. With options.values, it asks only for the schemas of keys.
   Status find(const HourlyTarget& target, const HourlyTopic& topic, ByteView batches,
               const HourlyOptions& options);
 
@@ -29,6 +30,7 @@ class RegisteredColumns {
   const std::vector<std::string>& warnings() const { return warnings_; }
   // Appends the record's value in that schema, if it fits.
   formats::Fit encode(const wire::RecordView& record, std::vector<uint8_t>& out);
+  RegisteredKeys& keys() { return keys_; }
 
  private:
   // The columns of one schema, or of one message in Protobuf.
@@ -60,6 +62,7 @@ class RegisteredColumns {
   formats::MergedColumns merged_;
   std::optional<formats::ValueSchema> schema_;
   std::vector<std::string> warnings_;
+  RegisteredKeys keys_;
 
   schema::Columns::Scratch scratch_;
   std::vector<uint8_t> joined_;

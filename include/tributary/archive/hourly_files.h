@@ -5,7 +5,8 @@
 // A row has the fields topic, partition, offset, timestamp, key, value and headers. With a schema for the
 // values, `value` is the record that the JSON says, or that a registered schema decodes
 // (archive/hourly_columns.h). If a value does not fit the schema, `value` is null and another field,
-// `unparsed`, has the bytes. If it has members that the schema lacks, `original` has the bytes too.
+// `unparsed`, has the bytes. If it has members that the schema lacks, `original` has the bytes too. If keys
+// have registered schemas, `key_json` has them as text (archive/registered_keys.h).
 #pragma once
 #include <cstdint>
 #include <optional>
@@ -38,7 +39,7 @@ struct HourlyOptions {
   TimeZone zone;
   formats::AvroCodec codec = formats::AvroCodec::kSnappy;
   std::optional<formats::ValueSchema> values;  // of JSON values
-  schema::Catalog* catalog = nullptr;          // counts without `values`; null: the values are bytes
+  schema::Catalog* catalog = nullptr;          // for keys, and for values without `values`
   size_t memory_limit = size_t{256} << 20;     // of all files together
   size_t batch_limit = size_t{512} << 20;      // of a batch when it is decompressed
 };
@@ -70,7 +71,7 @@ struct HourlyFiles {
 
 // Returns kCorruption, kTooLarge or kUnsupported with the offset if a batch cannot be decoded, and
 // kUnsupported with the field if Parquet cannot have the values' schema: a record that contains itself or has
-// no fields. The schema of `registered` takes the place of options.values.
+// no fields. The schema of `registered` counts if there is no options.values.
 Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options,
                                       RegisteredColumns* registered = nullptr);
 // Returns the error that make_hourly_files() would return for the schema in the options.

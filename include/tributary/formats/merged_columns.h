@@ -37,8 +37,9 @@ class MergedColumns {
 
   // Appends `value` in the encoding of schema(). Returns false and leaves `out` as it was if it is no valid
   // encoding by that source, if a column would round it, if readers could refuse a file for it, such as for
-  // text that is not UTF-8, or if it would grow to more than a thousand times its size.
-  bool convert(size_t source, ByteView value, std::vector<uint8_t>& out) const;
+  // text that is not UTF-8, or if it would grow to more than a thousand times its size. A time beyond the
+  // year 9999 becomes null if it can, and sets `has_left_out`.
+  bool convert(size_t source, ByteView value, std::vector<uint8_t>& out, bool* has_left_out = nullptr) const;
 
  private:
   using Merge = std::function<Status(MergedGraph&)>;

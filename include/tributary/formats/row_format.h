@@ -15,7 +15,7 @@ class RowFormat {
  public:
   // Without `values`, the values are bytes. Returns kUnsupported if the format cannot have the columns.
   static Result<std::unique_ptr<RowFormat>> make(FileFormat format, AvroCodec codec,
-                                                 const ValueSchema* values);
+                                                 const ValueSchema* values, bool has_key_json = false);
 
   virtual ~RowFormat() = default;
   // What the names of files end in.

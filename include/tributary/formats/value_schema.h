@@ -23,6 +23,7 @@ struct ValueSchema {
     Use use;
     std::optional<std::vector<uint8_t>> missing = {};  // what is written if an object does not have the field
     bool is_lenient = false;                           // a value that does not fit counts as missing
+    std::string column = {};                           // its name in the files, if that is another one
   };
   enum class Kind : uint8_t {
     kNull,

@@ -38,6 +38,7 @@ tl::unexpected<Error> wait_for_schema(std::string_view name, const Error& why) {
 Status RegisteredColumns::find(const HourlyTarget& target, const HourlyTopic& topic, ByteView batches,
                                const HourlyOptions& options) {
   using Value = TopicColumns::Value;
+  if (options.values) return look_at(batches, topic.name, options);
   for (;; *this = RegisteredColumns()) {
     TRIBUTARY_ASSIGN(const TopicColumns before, read_topic_columns(target, topic));
     TopicColumns columns = before;
@@ -72,7 +73,10 @@ Status RegisteredColumns::look_at(ByteView batches, std::string_view topic, cons
     const auto plain = wire::Inflated::of(*batch, {options.batch_limit});
     if (batch->is_control() || !plain) continue;
     wire::RecordIterator records(plain->bytes(), batch->record_count());
-    while (const auto record = records.next()) TRIBUTARY_TRY(look_at(*record, topic, *options.catalog));
+    while (const auto record = records.next()) {
+      TRIBUTARY_TRY(keys_.look_at(*record, topic, *options.catalog));
+      if (!options.values) TRIBUTARY_TRY(look_at(*record, topic, *options.catalog));
+    }
   }
   return {};
 }
@@ -206,8 +210,9 @@ formats::Fit RegisteredColumns::encode(const wire::RecordView& record, std::vect
   if (layout == nullptr || !layout->source) return Fit::kNothing;
   const uint64_t incomplete = scratch_.json.incomplete_values();
   const std::optional<ByteView> value = layout->columns->read(data, scratch_);
-  if (!value || !merged_.convert(*layout->source, *value, out)) return Fit::kNothing;
-  return scratch_.json.incomplete_values() > incomplete ? Fit::kPart : Fit::kAll;
+  bool has_left_out = false;
+  if (!value || !merged_.convert(*layout->source, *value, out, &has_left_out)) return Fit::kNothing;
+  return has_left_out || scratch_.json.incomplete_values() > incomplete ? Fit::kPart : Fit::kAll;
 }
 
 }  // namespace tributary::archive

@@ -145,12 +145,19 @@ const formats::ValueSchema* values_of(const HourlyOptions& options) {
 
 Result<HourlyFiles> make_hourly_files(const LogPiece& piece, const HourlyOptions& options,
                                       RegisteredColumns* registered) {
-  const formats::ValueSchema* values = registered ? registered->schema() : values_of(options);
+  const formats::ValueSchema* values = values_of(options);
   formats::RowWriter::Encode encode;
-  if (registered) encode = std::bind_front(&RegisteredColumns::encode, registered);
+  formats::RowWriter::KeyJson key_json;
+  if (registered != nullptr && values == nullptr) {
+    values = registered->schema();
+    encode = std::bind_front(&RegisteredColumns::encode, registered);
+  }
+  if (registered != nullptr && registered->keys().has_any())
+    key_json = std::bind_front(&RegisteredKeys::json_of, &registered->keys());
   TRIBUTARY_ASSIGN(const std::unique_ptr<RowFormat> format,
-                   RowFormat::make(options.format, options.codec, values));
-  HourlySplit split(piece, options, *format, {piece.topic, piece.partition, values, std::move(encode)});
+                   RowFormat::make(options.format, options.codec, values, key_json != nullptr));
+  HourlySplit split(piece, options, *format,
+                    {piece.topic, piece.partition, values, std::move(encode), std::move(key_json)});
   for (ByteView rest = piece.batches; !rest.empty() && !split.is_full();) {
     const auto batch = wire::BatchView::parse(rest);
     const Status added = batch ? split.add(*batch) : tl::unexpected<Error>(batch.error());

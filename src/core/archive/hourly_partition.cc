@@ -224,7 +224,7 @@ Status HourlyPartition::make_files(const Timeline& timeline, const HourlyDecisio
   TRIBUTARY_ASSIGN(const SegmentContent content, read_group(target_.store, address_, timeline, decision));
   LogPiece piece{address_.topic,  address_.partition, decision.from,     content.batches,
                  content.aborted, address_.topic_id,  decision.repeated, decision.until};
-  const bool uses_registry = options.catalog != nullptr && !options.values && !piece.batches.empty();
+  const bool uses_registry = options.catalog != nullptr && !piece.batches.empty();
   if (uses_registry)
     TRIBUTARY_TRY(registered.find(target_, HourlyTopic::of(address_), piece.batches, options));
   while (!piece.batches.empty()) {

@@ -36,14 +36,17 @@ class JsonWalk {
   bool has_left_out() const { return has_left_out_; }
 
   bool put(ValueSchema::Use use, const element& json) {
+    const ValueSchema::Type& type = schema_.types[use.type];
+    const bool is_far =
+        type.logical != Logical::kNone && rules_ == JsonRules::kValue && is_far_time(type, json);
     if (use.null_at >= 0) {
-      const int branch = json.is_null() ? use.null_at : 1 - use.null_at;
+      const int branch = json.is_null() || is_far ? use.null_at : 1 - use.null_at;
       if (branch > 0 && rules_ == JsonRules::kDefault) return false;
       put_long(out_, branch);
-      if (json.is_null()) return true;
+      has_left_out_ |= is_far;
+      if (branch == use.null_at) return true;
     }
-    const ValueSchema::Type& type = schema_.types[use.type];
-    return type.logical == Logical::kNone ? put_plain(type, json) : put_logical(type, json);
+    return type.logical == Logical::kNone ? put_plain(type, json) : !is_far && put_logical(type, json);
   }
 
  private:
@@ -84,6 +87,32 @@ class JsonWalk {
     return false;
   }
 
+  static std::optional<int64_t> time_in(const ValueSchema::Type& type, const element& json) {
+    if (json.is_int64()) return json.get_int64().value_unsafe();
+    std::string_view text;
+    const bool may_be_far =
+        json.get(text) == simdjson::SUCCESS && (text.starts_with("000") || text.starts_with("9999"));
+    return may_be_far ? read_time(text, type.logical, type.scale) : std::nullopt;
+  }
+  static bool is_far_time(const ValueSchema::Type& type, const element& json) {
+    const auto time = time_in(type, json);
+    return time && nearest_in_calendar(type, *time) != *time;
+  }
+
+  // Defaults are often "" for a decimal, or the largest number for a time.
+  bool put_logical_default(const ValueSchema::Type& type, const element& json) {
+    if (is_far_time(type, json) && json.is_int64()) {
+      put_long(out_, nearest_in_calendar(type, json.get_int64().value_unsafe()));
+      return true;
+    }
+    std::string_view text;
+    if (type.logical != Logical::kDecimal || json.get(text) != simdjson::SUCCESS)
+      return put_plain(type, json);
+    if (text.empty()) return put_decimal(type, "0");
+    const auto number = utf8_to_latin1(text);
+    return number && has_at_most_digits(*number, type.precision) && put_plain(type, json);
+  }
+
   // Readers give up a file at a value that its logical type does not allow.
   bool put_logical(const ValueSchema::Type& type, const element& json) {
     std::string_view text;
@@ -92,7 +121,7 @@ class JsonWalk {
       return read_uuid(text) && put_string(json);
     if (type.logical == Logical::kTimeOfDay && !is_text)
       return put_integer(json, 0, units_per_day(type.scale) - 1);
-    if (rules_ == JsonRules::kDefault) return put_plain(type, json);
+    if (rules_ == JsonRules::kDefault) return put_logical_default(type, json);
     if (type.logical == Logical::kDecimal)
       return put_decimal(type, is_text ? std::string(text) : digits_of(json));
     if (!is_text) return put_plain(type, json);

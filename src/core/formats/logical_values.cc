@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <cmath>
 #include <string>
 
 #include "tributary/base/parse_number.h"
@@ -138,6 +139,19 @@ std::optional<std::vector<uint8_t>> read_decimal(std::string_view text, int prec
   while (bytes.size() > 1 && bytes.back() == (bytes[bytes.size() - 2] < 0x80 ? 0 : 0xff)) bytes.pop_back();
   std::ranges::reverse(bytes);
   return bytes;
+}
+
+bool has_at_most_digits(ByteView number, int32_t digits) {
+  constexpr int32_t kDigitsOf128Bits = 38;
+  if (number.empty()) return false;
+  const uint8_t sign = number[0] < 0x80 ? 0 : 0xff;
+  while (!number.empty() && number[0] == sign) number = number.subspan(1);
+  if (digits > kDigitsOf128Bits) return static_cast<double>(number.size()) < digits / std::log10(256.0) + 1;
+  if (number.size() > sizeof(__uint128_t)) return false;
+  __uint128_t size = 0, limit = 1;  // of a negative number, the size is 1 too small
+  for (const uint8_t byte : number) size = size << 8 | static_cast<uint8_t>(byte ^ sign);
+  for (int32_t i = 0; i < digits; ++i) limit *= 10;
+  return size < limit - (sign & 1);
 }
 
 std::optional<std::vector<uint8_t>> read_uuid(std::string_view text) {

@@ -1,7 +1,5 @@
 #include <simdjson.h>
 
-#include <cmath>
-
 #include "byte_buffer.h"
 #include "checked_input.h"
 #include "merged_graph.h"
@@ -13,20 +11,6 @@ namespace {
 // A value can grow in a file: by the nulls of all columns within each item, and by the names of symbols.
 constexpr size_t kGrowthForFree = 1 << 20, kGrowthPerByte = 1024, kMostMergedGrowth = 256 << 20;
 constexpr size_t kDeepestMergedValue = 200;
-
-// `bytes` are a number in two's complement, the highest first.
-bool has_at_most_digits(ByteView bytes, int32_t digits) {
-  constexpr int32_t kDigitsOf128Bits = 38;
-  if (bytes.empty()) return false;
-  const uint8_t sign = bytes[0] < 0x80 ? 0 : 0xff;
-  while (!bytes.empty() && bytes[0] == sign) bytes = bytes.subspan(1);
-  if (digits > kDigitsOf128Bits) return static_cast<double>(bytes.size()) < digits / std::log10(256.0) + 1;
-  if (bytes.size() > sizeof(__uint128_t)) return false;
-  __uint128_t size = 0, limit = 1;  // of a negative number, the size is 1 too small
-  for (const uint8_t byte : bytes) size = size << 8 | static_cast<uint8_t>(byte ^ sign);
-  for (int32_t i = 0; i < digits; ++i) limit *= 10;
-  return size < limit - (sign & 1);
-}
 
 // Most strings are short and ASCII, and the library is quick only for long ones.
 bool is_valid_text(ByteView bytes) {
@@ -53,6 +37,7 @@ class ValueConversion {
         room_(std::min(kMostMergedGrowth, kGrowthForFree + kGrowthPerByte * value.size())) {}
 
   bool run() { return put(source_.moves[0]) && in_.ok() && in_.empty(); }
+  bool has_left_out() const { return has_left_out_; }
 
  private:
   using Way = MergedGraph::Route::Way;
@@ -119,8 +104,17 @@ class ValueConversion {
   [[gnu::always_inline]] bool put(const Way* way, const MergedGraph::Slot& slot) {
     if (way == nullptr) return false;
     if (!way->branch) return put_null(slot);
+    const size_t before = out_.size();
     if (slot.is_union()) out_.append_long(static_cast<int64_t>(*way->branch) + (slot.is_nullable ? 1 : 0));
-    return put(source_.moves[way->move]);
+    return put(source_.moves[way->move]) || put_null_for_far_time(slot, before);
+  }
+
+  // The largest number often stands for "never", perhaps in all records. So the other fields stay typed.
+  [[gnu::cold]] bool put_null_for_far_time(const MergedGraph::Slot& slot, size_t begin) {
+    if (!std::exchange(is_far_time_, false) || !slot.is_nullable) return false;
+    out_.cut_to(begin);
+    has_left_out_ = true;
+    return put_null(slot);
   }
 
   bool put_null(const MergedGraph::Slot& slot) {
@@ -190,7 +184,10 @@ class ValueConversion {
       return put_double(static_cast<double>(value)) &&
              static_cast<__int128_t>(static_cast<double>(value)) == value;
     out_.append_long(value);
-    return to.logical != Logical::kTimeOfDay || (value >= 0 && value < units_per_day(to.scale));
+    if (to.logical == Logical::kNone) return true;
+    if (to.logical == Logical::kTimeOfDay) return value >= 0 && value < units_per_day(to.scale);
+    is_far_time_ = nearest_in_calendar(to, value) != value;
+    return !is_far_time_;
   }
 
   [[gnu::always_inline]] bool put_binary(const ValueSchema::Type& to, ByteView bytes) {
@@ -212,14 +209,19 @@ class ValueConversion {
   CheckedInput in_;
   ByteBuffer& out_;
   size_t room_, depth_ = 0;
+  bool is_far_time_ = false;  // is why the last value did not fit
+  bool has_left_out_ = false;
 };
 
 }  // namespace
 
-bool MergedColumns::convert(size_t source, ByteView value, std::vector<uint8_t>& out) const {
+bool MergedColumns::convert(size_t source, ByteView value, std::vector<uint8_t>& out,
+                            bool* has_left_out) const {
   ByteBuffer buffer(std::move(out), value.size() + value.size() / 4);
   const size_t before = buffer.size();
-  const bool fits = ValueConversion(*graph_, *graph_->sources[source], value, buffer).run();
+  ValueConversion conversion(*graph_, *graph_->sources[source], value, buffer);
+  const bool fits = conversion.run();
+  if (has_left_out != nullptr) *has_left_out = conversion.has_left_out();
   if (!fits) buffer.cut_to(before);
   out = std::move(buffer).release();
   return fits;

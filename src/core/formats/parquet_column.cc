@@ -60,7 +60,7 @@ void ParquetColumn::put_number(ParquetLevels levels, int64_t value) {
   end_value();
 }
 
-void ParquetColumn::put_float(ParquetLevels levels, ByteView value) {
+void ParquetColumn::put_plain(ParquetLevels levels, ByteView value) {
   begin_value(levels);
   plain_.append(value);
   end_value();
@@ -71,6 +71,16 @@ void ParquetColumn::put_bytes(ParquetLevels levels, ByteView value) {
   plain_.append_number(static_cast<uint32_t>(value.size()));
   plain_.append(value);
   end_value();
+}
+
+void ParquetColumn::put_decimal(ParquetLevels levels, ByteView number) {
+  if (column_.type == ParquetSchema::Type::kByteArray) return put_bytes(levels, number);
+  std::array<uint8_t, 16> wide;
+  wide.fill(number.front() < 0x80 ? 0 : 0xff);
+  number = number.last(std::min(number.size(), wide.size()));
+  std::copy_backward(number.begin(), number.end(), wide.end());
+  if (column_.size == 0) return put_number(levels, load_be<int64_t>(&wide[8]));
+  put_plain(levels, ByteView(wide).last(column_.size));
 }
 
 // As long as values go into the dictionary, the new one is alone in `plain_`.

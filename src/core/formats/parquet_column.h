@@ -24,8 +24,10 @@ class ParquetColumn {
   void put_null(ParquetLevels levels);
   void put_boolean(ParquetLevels levels, bool value);
   void put_number(ParquetLevels levels, int64_t value);
-  void put_float(ParquetLevels levels, ByteView value);  // or a double, as Avro has it
+  void put_plain(ParquetLevels levels, ByteView value);  // a float, a double, or bytes of a fixed size
   void put_bytes(ParquetLevels levels, ByteView value);
+  // `number` is as Avro has it, and has no more digits than the column.
+  void put_decimal(ParquetLevels levels, ByteView number);
   // To be called between rows, because pages begin with rows. Returns the memory that the column takes.
   size_t end_rows();
   // Appends the column to the file.

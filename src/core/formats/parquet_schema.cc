@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <cmath>
+
 #include "parquet_thrift.h"
 #include "tributary/formats/row_writer.h"
 
@@ -23,7 +25,17 @@ struct Form {
   int unit = 0;                             // of a timestamp: the field in the union TimeUnit
   bool is_instant = true;                   // of a timestamp; false: local time
   int32_t precision = 0, scale = 0;         // of a decimal
+  uint8_t size = 0;                         // of kFixedBytes
 };
+
+// Spark refuses a decimal of up to 18 digits that has a variable length.
+Form form_of_decimal(int32_t precision, int32_t scale) {
+  using Type = ParquetSchema::Type;
+  if (precision <= 18)
+    return {precision <= 9 ? Type::kInt32 : Type::kInt64, 5, 5, 0, false, precision, scale};
+  const auto size = static_cast<uint8_t>(std::ceil((precision * std::log2(10.0) + 1) / 8));
+  return {Type::kFixedBytes, 5, 5, 0, false, precision, scale, size};
+}
 
 // Spark and Hive refuse files with times of day, nanoseconds or more than 38 digits. So these have the form
 // of their underlying types.
@@ -36,7 +48,7 @@ std::optional<Form> logical_form_of(const ValueSchema::Type& type) {
   if (type.logical == Logical::kTimestamp && unit < 3) return Form{Type::kInt64, 8 + unit, 8, unit};
   if (type.logical == Logical::kLocalTimestamp && unit < 3) return Form{Type::kInt64, -1, 8, unit, false};
   if (type.logical == Logical::kDecimal && type.precision <= kMostPrecision)
-    return Form{Type::kByteArray, 5, 5, 0, false, type.precision, type.scale};
+    return form_of_decimal(type.precision, type.scale);
   return std::nullopt;
 }
 
@@ -111,11 +123,12 @@ class SchemaWalk {
     put_element(path_.back(), repetition, form, is_record ? type.fields.size() : 1);
     if (is_record) return add_fields(type.fields);
     if (!form.type) return add_items(type);
-    return add_column(*form.type);
+    return add_column(*form.type, form.size);
   }
 
   Status add_fields(const std::vector<ValueSchema::Field>& fields) {
-    for (const ValueSchema::Field& field : fields) TRIBUTARY_TRY(add(field.name, field.use));
+    for (const ValueSchema::Field& field : fields)
+      TRIBUTARY_TRY(add(field.column.empty() ? field.name : field.column, field.use));
     return {};
   }
 
@@ -146,12 +159,12 @@ class SchemaWalk {
     return {};
   }
 
-  Status add_column(ParquetSchema::Type type) {
+  Status add_column(ParquetSchema::Type type, uint8_t size = 0) {
     if (schema_.columns.size() == kMostColumns)
       return refuse(fmt::format("more than {} columns", kMostColumns));
     for (const std::string& step : path_) path_bytes_ += sizeof(std::string) + step.size();
     if (path_bytes_ > kMostPathBytes) return refuse("so many columns with such long paths");
-    schema_.columns.push_back({type, path_, repetition_, definition_});
+    schema_.columns.push_back({type, path_, repetition_, definition_, size});
     return {};
   }
 
@@ -159,6 +172,7 @@ class SchemaWalk {
                    size_t children) {
     ThriftStruct element(schema_.elements);
     if (form.type) element.put_int32(1, static_cast<int32_t>(*form.type));
+    if (form.size > 0) element.put_int32(2, form.size);
     if (repetition) element.put_int32(3, static_cast<int32_t>(*repetition));
     element.put_binary(4, as_bytes(name));
     if (!form.type) element.put_int32(5, static_cast<int32_t>(children));

@@ -10,12 +10,21 @@
 namespace tributary::formats {
 
 struct ParquetSchema {
-  enum class Type : uint8_t { kBoolean = 0, kInt32 = 1, kInt64 = 2, kFloat = 4, kDouble = 5, kByteArray = 6 };
+  enum class Type : uint8_t {
+    kBoolean = 0,
+    kInt32 = 1,
+    kInt64 = 2,
+    kFloat = 4,
+    kDouble = 5,
+    kByteArray = 6,
+    kFixedBytes = 7
+  };
   struct Column {
     Type type;
     std::vector<std::string> path;
     uint16_t repetition;  // the highest levels
     uint16_t definition;
+    uint8_t size = 0;  // of kFixedBytes
   };
 
   // Returns kUnsupported with the field's name if Parquet has no columns for it.

@@ -72,13 +72,16 @@ class RowWalk {
 
   [[gnu::always_inline]] void put_value(const ValueSchema::Type& type, ParquetLevels levels) {
     ParquetColumn& column = *next_++;
+    if (type.logical == ValueSchema::Logical::kDecimal)
+      return column.put_decimal(
+          levels, type.kind == Kind::kFixed ? in_.take(static_cast<size_t>(type.size)) : in_.take_bytes());
     switch (type.kind) {
       case Kind::kBoolean:
         return column.put_boolean(levels, in_.take(1)[0] != 0);
       case Kind::kFloat:
-        return column.put_float(levels, in_.take(sizeof(float)));
+        return column.put_plain(levels, in_.take(sizeof(float)));
       case Kind::kDouble:
-        return column.put_float(levels, in_.take(sizeof(double)));
+        return column.put_plain(levels, in_.take(sizeof(double)));
       case Kind::kBytes:
       case Kind::kString:
         return column.put_bytes(levels, in_.take_bytes());

@@ -50,9 +50,10 @@ class ParquetFormat final : public RowFormat {
 }  // namespace
 
 Result<std::unique_ptr<RowFormat>> RowFormat::make(FileFormat format, AvroCodec codec,
-                                                   const ValueSchema* values) {
-  if (format == FileFormat::kAvro) return std::make_unique<AvroFormat>(row_schema(values), codec);
-  TRIBUTARY_ASSIGN(ParquetSchema columns, ParquetSchema::make(row_types(values)));
+                                                   const ValueSchema* values, bool has_key_json) {
+  if (format == FileFormat::kAvro)
+    return std::make_unique<AvroFormat>(row_schema(values, has_key_json), codec);
+  TRIBUTARY_ASSIGN(ParquetSchema columns, ParquetSchema::make(row_types(values, has_key_json)));
   return std::make_unique<ParquetFormat>(std::move(columns), codec);
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/formats/avro_encoding.h"
+#include "tributary/formats/logical_values.h"
 
 namespace tributary::formats {
 namespace {
@@ -43,13 +44,16 @@ std::vector<std::string> last_columns(const ValueSchema* values) {
 
 }  // namespace
 
-std::string row_schema(const ValueSchema* values) {
+TimestampMs row_time(TimestampMs of_record) { return nearest_in_calendar(of_record, units_per_day(3)); }
+
+std::string row_schema(const ValueSchema* values, bool has_key_json) {
   constexpr std::string_view kBytes = R"("bytes")";
   const bool is_beside = values != nullptr && values->is_beside_bytes;
   std::string last;
   for (const std::string& name : last_columns(values))
     last += fmt::format(R"(,{{"name":"{}","type":["null",{}],"default":null}})", name,
                         is_beside ? values->text : kBytes);
+  if (has_key_json) last += R"(,{"name":"key_json","type":["null","string"],"default":null})";
   return fmt::format(
       R"({{"type":"record","name":"{}","fields":[{{"name":"topic","type":"string"}},)"
       R"({{"name":"partition","type":"int"}},{{"name":"offset","type":"long"}},)"
@@ -60,7 +64,7 @@ std::string row_schema(const ValueSchema* values) {
       kRowName, values != nullptr && !is_beside ? values->text : kBytes, kHeaderName, last);
 }
 
-ValueSchema row_types(const ValueSchema* values) {
+ValueSchema row_types(const ValueSchema* values, bool has_key_json) {
   using Kind = ValueSchema::Kind;
   using Use = ValueSchema::Use;
   ValueSchema rows{.types = values != nullptr ? values->types : std::vector<ValueSchema::Type>()};
@@ -80,12 +84,14 @@ ValueSchema row_types(const ValueSchema* values) {
        {"headers", {rows.add({.kind = Kind::kArray, .items = header})}}}};
   for (const std::string& name : last_columns(values))
     row.fields.push_back({name, is_beside ? typed : bytes});
+  if (has_key_json) row.fields.push_back({"key_json", {text.type, 0}});
   rows.root = rows.add(std::move(row));
   return rows;
 }
 
-RowWriter::RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values, Encode encode)
-    : values_(values), encode_(std::move(encode)) {
+RowWriter::RowWriter(std::string_view topic, int32_t partition, const ValueSchema* values, Encode encode,
+                     KeyJson key_json)
+    : values_(values), encode_(std::move(encode)), key_json_(std::move(key_json)) {
   put_bytes(place_, as_bytes(topic));
   put_long(place_, partition);
 }
@@ -94,8 +100,14 @@ void RowWriter::write(const wire::BatchView& batch, const wire::RecordView& reco
                       std::vector<uint8_t>& out) {
   out.insert(out.end(), place_.begin(), place_.end());
   put_long(out, batch.base_offset() + record.offset_delta);
-  put_long(out, wire::timestamp_of(batch, record));
+  put_long(out, row_time(wire::timestamp_of(batch, record)));
   put_nullable_bytes(out, record.key);
+  put_value_and_headers(record, out);
+  if (key_json_)
+    put_nullable_bytes(out, key_json_(record).transform([](auto json) { return as_bytes(json); }));
+}
+
+void RowWriter::put_value_and_headers(const wire::RecordView& record, std::vector<uint8_t>& out) {
   if (!values_ || values_->is_beside_bytes) {
     put_nullable_bytes(out, record.value);
     put_headers(out, record);

@@ -6,6 +6,7 @@
 #include "log_reader.h"
 #include "stages.h"
 #include "tributary/base/time_text.h"
+#include "tributary/formats/row_writer.h"
 #include "tributary/ops/archives.h"
 
 namespace tributary::audit {
@@ -108,7 +109,9 @@ Result<bool> FilesOfPartition::compare(Range range, bool counts) {
     const Range part = file.offsets.within(range);
     if (part.empty()) continue;
     const auto take_row = [&](Offset offset, TimestampMs time) {
-      if (!ledger.is_record(offset) || times[static_cast<size_t>(offset - range.from)] != time) return;
+      if (!ledger.is_record(offset)) return;
+      if (formats::row_time(times[static_cast<size_t>(offset - range.from)]) != formats::row_time(time))
+        return;
       offset < file.cut_at ? ledger.see(offset) : cut_rows.push_back(offset);
     };
     TRIBUTARY_ASSIGN(const FileContent content, read_hourly_file(place_.side, file, part, take_row));

@@ -1,5 +1,6 @@
 // Hourly files of values that name registered schemas.
 #include "hourly_test.h"
+#include "tributary/schema/columns.h"
 #include "unit/formats/parquet_reader.h"
 #include "unit/schema/avro_samples.h"
 #include "unit/schema/listed_catalog.h"
@@ -28,10 +29,11 @@ class HourlyColumns : public test::HourlyTest {
   }
   std::string value(int32_t id, const std::string& json) { return catalog_.value(id, in_json(json)); }
 
-  Status write_values(const Values& values) {
+  Status write_values(const Values& values, const Values& keys = {}, TimestampMs time = 0) {
     wire::BatchBuilder builder({.base_offset = next_, .leader_epoch = LeaderEpoch{0}});
-    for (const auto& one : values)
-      builder.append(0, std::nullopt, one ? std::optional(as_bytes(*one)) : std::nullopt);
+    const auto bytes = [](const auto& text) { return text ? std::optional(as_bytes(*text)) : std::nullopt; };
+    for (size_t i = 0; i < values.size(); ++i)
+      builder.append(time, keys.empty() ? std::nullopt : bytes(keys[i]), bytes(values[i]));
     upload(topic_.partition(0), {next_, next_ + std::ssize(values)}, builder.build());
     next_ += std::ssize(values);
     return write(topic_, kLate);
@@ -50,6 +52,10 @@ class HourlyColumns : public test::HourlyTest {
     return found;
   }
 
+  std::vector<std::string> last_rows() const {
+    return formats::test::ParquetContent(made_.files.at(0).content).rows;
+  }
+
   static constexpr TimestampMs kLate = 100'000'000;
   schema::ListedCatalog catalog_;
   HourlyTopic topic_ = create();
@@ -57,6 +63,43 @@ class HourlyColumns : public test::HourlyTest {
   HourlyFiles made_;
   std::vector<std::string> warnings_;
 };
+
+TEST_F(HourlyColumns, KeysWithASchema_AreAlsoThereAsJson) {
+  add(1, "{'name':'id','type':'long'}");
+  const std::string key = value(1, "{'id':4711}");
+  for (const bool has_schema_file : {false, true}) {
+    if (has_schema_file)
+      target_.schema_of = [](const std::string&) {
+        return schema::read_schema_file(in_json(record_of("V", "{'name':'n','type':'int'}")));
+      };
+    ASSERT_TRUE(write_values({std::nullopt, "x", "x"}, {key, "plain", key + "garbage"}));
+    EXPECT_THAT(last_rows(), testing::ElementsAre(testing::EndsWith(R"("key_json":"{"id":4711}"})"),
+                                                  testing::EndsWith(R"("key_json":null})"),
+                                                  testing::EndsWith(R"("key_json":null})")));
+  }
+  catalog_.outage = "down";
+  EXPECT_FALSE(write_values({std::nullopt}, {key}));
+}
+
+TEST_F(HourlyColumns, NumbersAsKeys_GetNoColumnAndCostFewQuestions) {
+  Values keys;
+  for (int64_t i = 1; i < 500; ++i)
+    store_be(reinterpret_cast<uint8_t*>(keys.emplace_back("12345678")->data()), i << 30);
+  ASSERT_TRUE(write_values(Values(keys.size(), "x"), keys));
+  EXPECT_THAT(last_rows().at(0), testing::EndsWith(R"("headers":[]})"));
+  EXPECT_LE(catalog_.asked.size(), 50);
+}
+
+TEST_F(HourlyColumns, TimesThatReadersRefuse_AreNotWritten) {
+  add(1,
+      "{'name':'n','type':'int'},{'name':'until','type':{'type':'long','logicalType':'timestamp-millis'}}");
+  const std::string never = value(1, "{'n':7,'until':9223372036854775807}");
+  ASSERT_TRUE(write_values({never}, {}, INT64_MIN / 2));
+  EXPECT_THAT(last_rows().at(0),
+              testing::HasSubstr(R"("timestamp":-62135596800000,"key":null,"value":{"n":7,"until":null},)"
+                                 R"("headers":[],"unparsed":null,"original":")" +
+                                 never));
+}
 
 TEST_F(HourlyColumns, VersionsShareAFileAndLoseNoField) {
   add(1,

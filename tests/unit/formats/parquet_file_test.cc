@@ -146,6 +146,52 @@ TEST(ParquetFile, LogicalTypes_AreThereForReadersOfAnyAge) {
   }
 }
 
+TEST(ParquetFile, Decimals_HaveTheTypesThatSparkWrites) {
+  const std::tuple<size_t, int, int> forms[] = {{1, 1, 0},  {9, 1, 0},  {10, 2, 0},  {18, 2, 0},
+                                                {19, 7, 9}, {21, 7, 9}, {22, 7, 10}, {38, 7, 16}};
+  for (const auto& [digits, physical, size] : forms) {
+    for (const char* base : {R"("bytes")", R"("fixed", "name": "F", "size": 20)"}) {
+      const std::string largest(digits, '9');
+      const std::vector<std::string> numbers = {"0", "-1", largest, "-" + largest};
+      std::vector<std::string> values;
+      for (const std::string& number : numbers) values.push_back(fmt::format(R"({{"f": "{}"}})", number));
+      const std::vector<uint8_t> file =
+          file_of(values, options_for(fmt::format(
+                              R"({{"type": {}, "logicalType": "decimal", "precision": {}}})", base, digits)));
+      const ParquetContent content(file);
+      EXPECT_EQ(fields_of(content), numbers);
+      const auto field = std::ranges::find(content.metadata.at(2).items, "f",
+                                           [](const Thrift& element) { return element.at(4).text; });
+      EXPECT_EQ(field->at(1).number, physical) << digits;
+      EXPECT_EQ(field->has(2) ? field->at(2).number : 0, size) << digits;
+    }
+  }
+}
+
+TEST(ParquetFile, NamesThatDifferOnlyInCase_GetANumber) {
+  const Options options =
+      options_for(R"({"type": "record", "name": "R", "fields": [{"name": "e", "type": "int"},
+      {"name": "E", "type": "int"}, {"name": "e_2", "type": "int"}]})");
+  EXPECT_THAT(fields_of(ParquetContent(file_of({R"({"f": {"E": 2, "e": 1, "e_2": 3}})"}, options))),
+              testing::ElementsAre(R"({"e":1,"E_3":2,"e_2":3})"));
+  EXPECT_THAT(options.schema->text, HasSubstr(R"("name":"E_3")"));
+}
+
+TEST(ParquetFile, TimesBeyondTheYear9999_AreKeptAsBytes) {
+  const std::string time = R"({"type": "long", "logicalType": "timestamp-millis"})";
+  for (const std::string far :
+       {"9223372036854775807", "253402300800000", "-62135596800001", R"("9999-12-31T23:00:00-05:00")"}) {
+    const std::string value = R"({"f": )" + far + "}";
+    EXPECT_THAT(ParquetContent(file_of({value}, options_for(R"(["null", )" + time + "]"))).rows.at(0),
+                HasSubstr(R"("value":{"f":null},"headers":[],"unparsed":null,"original":")" + value));
+    EXPECT_THAT(ParquetContent(file_of({value}, options_for(time))).rows.at(0),
+                HasSubstr(R"("unparsed":")" + value));
+  }
+  EXPECT_THAT(fields_of(ParquetContent(file_of({R"({"f": 253402300799999})", R"({"f": "0001-01-01"})", "{}"},
+                                               options_for(time + R"(, "default": 9223372036854775807)")))),
+              testing::ElementsAre("253402300799999", "-62135596800000", "253402300799999"));
+}
+
 TEST(ParquetFile, RowGroups_AreBoundedAndSayWhatTheyHave) {
   const Options options;
   std::vector<std::string> values;

@@ -115,6 +115,7 @@ struct ParquetNode {
 
   std::string name;
   int type = -1, logical = 0;
+  size_t size = 0;  // of a fixed-length value
   bool is_optional = false, is_repeated = false;
   int repetition = 0, definition = 0;  // the highest levels
   std::vector<ParquetNode> children;
@@ -126,6 +127,7 @@ struct ParquetNode {
     ParquetNode node;
     node.name = element.at(4).text;
     if (element.has(1)) node.type = static_cast<int>(element.at(1).number);
+    if (element.has(2)) node.size = static_cast<size_t>(element.at(2).number);
     if (element.has(10)) node.logical = element.at(10).fields.begin()->first;
     if (element.has(3)) {
       node.is_optional = element.at(3).number == 1;
@@ -271,6 +273,12 @@ class ParquetContent {
     return all;
   }
 
+  static __int128_t big_endian(ByteView bytes) {
+    __int128_t number = bytes[0] < 0x80 ? 0 : -1;
+    for (const uint8_t byte : bytes) number = number * 256 + byte;
+    return number;
+  }
+
   std::string value(ParquetCursor& in, const ParquetNode& leaf) {
     switch (leaf.type) {
       case 0:
@@ -284,6 +292,8 @@ class ParquetContent {
         return fmt::format("{}", in.number<float>());
       case 5:
         return fmt::format("{}", in.number<double>());
+      case 7:
+        return fmt::format("{}", big_endian(in.take(leaf.size)));
       default:
         return fmt::format("\"{}\"", as_text(in.take(in.number<uint32_t>())));
     }

@@ -45,7 +45,7 @@ TEST(AvroMerge, RandomSchemasKeepTheirValuesInMergedColumns) {
     formats::MergedColumns merged;
     std::vector<std::pair<SchemaPtr, std::vector<uint8_t>>> sources;
     while (sources.size() < 3) {
-      const RandomAvro sample(random);
+      const RandomAvro sample(random, 46);                             // times within the years 1 to 9999
       if (sample.type.find("decimal") != std::string::npos) continue;  // beside bytes, it becomes bytes
       const SchemaPtr schema = avro_of(record_of("KafkaRecord", "{'name':'v','type':" + sample.type + "}"));
       merged = merged.with(schema->columns({}, ColumnStyle::kPositional).value()->shared_types()).value();

@@ -32,7 +32,9 @@ inline std::string record_of(const std::string& name, const std::string& fields)
 // A random type with a value of it.
 class RandomAvro {
  public:
-  explicit RandomAvro(Random& random) : random_(random) { type = next(4, data); }
+  explicit RandomAvro(Random& random, int time_bits = 64) : random_(random), time_bits_(time_bits) {
+    type = next(4, data);
+  }
 
   std::string type;
   std::vector<uint8_t> data;
@@ -83,7 +85,7 @@ class RandomAvro {
         formats::put_long(out, static_cast<int32_t>(random_.next()));
         return "'int'";
       case 3:
-        formats::put_long(out, static_cast<int64_t>(random_.next()));
+        formats::put_long(out, static_cast<int64_t>(random_.next()) >> (64 - time_bits_));
         return "{'type':'long','logicalType':'timestamp-millis'}";
       case 4:
         put_random(4, out);
@@ -113,6 +115,7 @@ class RandomAvro {
   }
 
   Random& random_;
+  const int time_bits_;
   int names_ = 0;
 };
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <ranges>
 #include <set>
 
 #include "parser.h"
@@ -19,6 +20,21 @@ namespace {
 using formats::ValueSchema;
 
 constexpr int32_t kLargestFixedColumn = 1 << 20;
+
+// Spark, Hive, Trino and DuckDB ignore case. So of the fields e and E, the second gets the column E_2.
+std::vector<std::string> column_names(const Node& record) {
+  std::set<std::string> declared, given;
+  for (const Field& field : record.fields) declared.insert(to_lower(field.name));
+  std::vector<std::string> names;
+  int number = 1;
+  for (const Field& field : record.fields) {
+    std::string name = field.name;
+    while ((name != field.name && declared.contains(to_lower(name))) || !given.insert(to_lower(name)).second)
+      name = fmt::format("{}_{}", field.name, ++number);
+    names.push_back(std::move(name));
+  }
+  return names;
+}
 
 // The depth of the printed schema limits the recursion.
 class TypeCopier {
@@ -73,6 +89,10 @@ class TypeCopier {
                     fmt::format("field '{:.100}': {:.500}", field.name, copied.error().message));
       type.fields.push_back(std::move(*copied));
     }
+    if (reads_defaults_) {
+      for (auto [field, column] : std::views::zip(type.fields, column_names(node)))
+        if (column != field.name) field.column = column;
+    }
     schema_.types[index] = std::move(type);
     return index;
   }
@@ -108,6 +128,16 @@ class AvroColumns final : public Columns {
   const Seeker& seeker_;
 };
 
+// Returns whether it has changed a name.
+bool rename_to_columns(Types& types) {
+  bool has_renamed = false;
+  for (Node& node : types.nodes) {
+    for (auto [field, column] : std::views::zip(node.fields, column_names(node)))
+      has_renamed |= std::exchange(field.name, column) != column;
+  }
+  return has_renamed;
+}
+
 Result<ValueSchema> read_for_files(std::string_view text, bool is_of_values) {
   Types types;
   TRIBUTARY_TRY(parse_types(text, {}, Origin::kFile, types));
@@ -119,9 +149,11 @@ Result<ValueSchema> read_for_files(std::string_view text, bool is_of_values) {
   }
   TypeCopier copier(is_of_values);
   TRIBUTARY_ASSIGN(ValueSchema schema, copier.copy_all(*types.root));
+  const bool has_renamed =
+      is_of_values && rename_to_columns(types);  // defaults of records have the old names
   for (Node& node : types.nodes) {
     for (Field& field : node.fields)
-      if (copier.unusual_defaults.contains(&field)) field.default_value.reset();
+      if (has_renamed || copier.unusual_defaults.contains(&field)) field.default_value.reset();
   }
   schema.text = is_of_values ? print_types(*types.root, Style::kJava) : std::string(text);
   return schema;
