@@ -1,3 +1,4 @@
+// Rewrites the octal escapes in the text of a Protobuf schema, for clients that misread them.
 #pragma once
 #include <string>
 #include <string_view>
