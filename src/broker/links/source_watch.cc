@@ -186,7 +186,8 @@ void SourceWatch::finish(bool answered) {
   const bool in_vain = !answered || (std::exchange(doubted_, false) && !changed);
   if (answered && in_vain) ++turn_;  // another broker may know more
   rest_ = in_vain ? std::min(2 * rest_, refresh) : kShortestRest;
-  const bool is_held = answered && (!next_.hold.value_or("").empty() || is_refused_);
+  // A source whose brokers are all fenced is starting, and a plan leaves out much until it has done so.
+  const bool is_held = answered && (!next_.hold.value_or("").empty() || is_refused_ || next_.brokers.empty());
   const milliseconds pause = std::min(refresh, hurry_.value_or(is_held ? kWhileHeld : refresh));
   look_in(!answered ? rest_ : wants_more_ || wants_all_mirrors_ ? std::min(rest_, pause) : pause);
   if (changed) {

@@ -58,6 +58,9 @@ Plan Planner::run(std::span<const ChosenTopic> topics) {
     if (const auto there = source_.topics.find(chosen.topic); there != source_.topics.end())
       plan_topic(chosen, there->second);
   }
+  for (const auto& [topic, there] : counterparts_)
+    if (!is_own_source())
+      plan_.counterparts[topic] = there->mirror && !has_left_its_source(there->mirror->state);
   // Brokers that have just started may not know their topics yet.
   if (!source_.brokers.empty()) {
     close_accounts();

@@ -134,7 +134,6 @@ void Planner::follow_orders() {
   std::vector<std::string_view> standby;
   for (const auto& [topic, there] : counterparts_) {
     if (there->mirror) standby.push_back(topic);
-    plan_.counterparts[topic] = there->mirror && !has_left_its_source(there->mirror->state);
     if (here_.failbacks->order_of(topic) == nullptr)
       follow_order(topic, {{link_.name, here_.now_ms, here_.image.find_topic(topic)->id}});
   }

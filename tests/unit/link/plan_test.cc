@@ -55,9 +55,13 @@ class PlanTest : public testing::Test {
     const auto mirrors = MirrorTopics::read(image->find_config(ResourceType::kBroker, ""), {});
     const auto link = parse_link("eu", definition_);
     EXPECT_TRUE(link) << link.error().message;
-    return make_plan(*link, source_, choose_topics(*link, source_), {*image, *mirrors, "centre", NodeId{1}});
+    const FailbacksPtr failbacks = Failbacks::read(nullptr);
+    Destination here{*image, *mirrors, "centre", NodeId{1}};
+    if (has_failbacks_) here.failbacks = failbacks.get();
+    return make_plan(*link, source_, choose_topics(*link, source_), here);
   }
 
+  bool has_failbacks_ = false;
   const MirrorTopic mirror_{"eu", "all", "edge", "t", test_id(1), MirrorTopicState::kMirror, ""};
   std::string definition_{kDefinition};
   SourceCatalog source_;
@@ -395,6 +399,18 @@ TEST_F(PlanTest, TopicThatTheSourceHasMadeItsOwn_CanGoBack) {
   source_.topics["t"].partitions.pop_back();
   EXPECT_EQ(offer_for(copied).error().message,
             "it has 2 partitions here, but only 1 at the source; add partitions to t there");
+}
+
+// A refusal without its counterpart would end a hand-over in the other direction.
+TEST_F(PlanTest, SourceWhoseBrokersAreStillFenced_HasTheCounterpartsOfItsOffers) {
+  has_failbacks_ = true;
+  make_here("t", {1, 1});
+  source_.topics["t"].mirror = {"x", "f", "centre", "t", test_id(50), MirrorTopicState::kPromoted, ""};
+  source_.topics["t"].mirror->ends = {3, 4};
+  source_.brokers.clear();
+  const Plan step = plan();
+  EXPECT_TRUE(step.returns.contains("t"));
+  EXPECT_THAT(step.counterparts, ElementsAre(Pair("t", false)));
 }
 
 TEST_F(PlanTest, Returning_IsNotFed) {
