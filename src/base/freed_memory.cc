@@ -3,14 +3,13 @@
 #include <malloc.h>
 
 #include <atomic>
-#include <chrono>
 #include <cstdlib>
 
 namespace tributary {
 namespace {
 
 constexpr int kKept = 16 << 20, kKeptInBackground = 1 << 20;
-std::atomic<bool> keeps_memory = false;
+std::atomic<bool> keeps_memory = false, has_gaps = false;
 
 // malloc_trim() does this only for the main thread. For the others it takes a free() of at least 64 KiB,
 // which obeys the threshold of the whole process.
@@ -19,16 +18,6 @@ void shrink_own_heap() {
   ::mallopt(M_TRIM_THRESHOLD, kKeptInBackground);
   std::free(block);
   ::mallopt(M_TRIM_THRESHOLD, kKept);
-}
-
-// This locks the heaps of all threads in turn, so it must be rare.
-void release_gaps_in_all_heaps() {
-  using Clock = std::chrono::steady_clock;
-  constexpr std::chrono::seconds kInterval{10};
-  static std::atomic<Clock::time_point> next;
-  const Clock::time_point now = Clock::now();
-  if (Clock::time_point due = next; due <= now && next.compare_exchange_strong(due, now + kInterval))
-    ::malloc_trim(0);
 }
 
 }  // namespace
@@ -42,7 +31,11 @@ void keep_freed_memory() {
 void release_freed_memory() {
   if (!keeps_memory) return;
   shrink_own_heap();
-  release_gaps_in_all_heaps();
+  has_gaps = true;
+}
+
+void release_gaps_in_heaps() {
+  if (has_gaps.exchange(false)) ::malloc_trim(0);
 }
 
 }  // namespace tributary

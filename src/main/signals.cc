@@ -45,14 +45,16 @@ void Signals::take(const std::function<void()>& on_stop) {
   }
 }
 
-void Signals::wait_for_stop(const std::function<void()>& reload) {
+void Signals::wait_for_stop(const std::function<void()>& reload, const std::function<void()>& tidy) {
+  constexpr std::chrono::seconds kTidyEvery{10};
   Lock lock(mutex_);
   for (;;) {
-    came_.wait(lock, [this]() REQUIRES(mutex_) { return stop_ || reload_; });
+    const bool has_come =
+        came_.wait_for(lock, kTidyEvery, [this]() REQUIRES(mutex_) { return stop_ || reload_; });
     if (stop_) return;
     reload_ = false;
     lock.unlock();
-    reload();
+    has_come ? reload() : tidy();
     lock.lock();
   }
 }

@@ -16,8 +16,8 @@ class Signals {
   explicit Signals(std::function<void()> on_stop);
   ~Signals();
 
-  // Returns after a SIGTERM or SIGINT. Calls `reload` at each SIGHUP.
-  void wait_for_stop(const std::function<void()>& reload);
+  // Returns after a SIGTERM or SIGINT. Calls `reload` at each SIGHUP, and `tidy` every ten seconds.
+  void wait_for_stop(const std::function<void()>& reload, const std::function<void()>& tidy);
 
  private:
   void take(const std::function<void()>& on_stop);

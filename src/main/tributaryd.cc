@@ -175,7 +175,7 @@ int run(const DaemonArguments& arguments, const Loaded& loaded) {
         "Transitioning from RECOVERY to RUNNING",
         raw(broker.node_id()));
   say_ready(arguments.ready_fd);
-  signals.wait_for_stop([&] { reload(arguments, values, broker, admin_port); });
+  signals.wait_for_stop([&] { reload(arguments, values, broker, admin_port); }, release_gaps_in_heaps);
   wait_for_safe_stop(broker, std::chrono::milliseconds(values.get_long("safe.shutdown.timeout.ms")),
                      failure.get_future());
   if (values.get_long("safe.shutdown.timeout.ms") > 0) end_if_hung(broker);

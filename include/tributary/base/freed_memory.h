@@ -11,4 +11,9 @@ void keep_freed_memory();
 // before it waits, because otherwise the process grows until each of these threads has had a large job.
 void release_freed_memory();
 
+// Returns the freed memory between live blocks, if release_freed_memory() was called since the last time.
+// This locks the heaps of all threads in turn. So it must be rare, and the caller must not have a low
+// priority: all threads would wait while it has no CPU.
+void release_gaps_in_heaps();
+
 }  // namespace tributary

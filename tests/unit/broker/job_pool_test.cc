@@ -83,7 +83,6 @@ TEST(JobPool, IdleThread_KeepsNoFreedMemoryBetweenLiveBlocks) {
   std::latch done(1);
   std::array<std::vector<char>, 3> blocks;
   uintptr_t middle = 0;
-  JobPool::Job idle(pool, [] {});
   JobPool::Job job(pool, [&] {
     for (std::vector<char>& block : blocks) block.assign(kLarge, 1);
     middle = reinterpret_cast<uintptr_t>(&blocks[1][kLarge / 2]);
@@ -96,7 +95,7 @@ TEST(JobPool, IdleThread_KeepsNoFreedMemoryBetweenLiveBlocks) {
   ASSERT_GE(::mallinfo2().arena, kLarge);
   const uintptr_t page = middle - middle % static_cast<uintptr_t>(::sysconf(_SC_PAGESIZE));
   EXPECT_TRUE(test::eventually([&] {
-    idle.run_now();
+    release_gaps_in_heaps();
     unsigned char is_resident = 1;
     return ::syscall(SYS_mincore, page, 1, &is_resident) == 0 && (is_resident & 1) == 0;
   }));
