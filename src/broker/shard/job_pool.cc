@@ -62,7 +62,7 @@ JobPool::Job* JobPool::next_job() const {
 }
 
 void JobPool::run() {
-  constexpr int kNiceness = 5;  // clients come first
+  constexpr int kNiceness = 10;  // clients come first, but a job still gets a tenth of a busy CPU
   lower_thread_priority(kNiceness);
   Lock lock(mutex_);
   bool has_worked = false;
