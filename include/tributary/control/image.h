@@ -13,6 +13,7 @@
 
 #include "tributary/base/ids.h"
 #include "tributary/base/uuid.h"
+#include "tributary/control/config_map.h"
 #include "tributary/control/persistent_map.h"
 
 namespace tributary::security {
@@ -112,7 +113,6 @@ struct ConfigResource {
   std::string name;  // broker: node id, or "" for the cluster-wide default
   auto operator<=>(const ConfigResource&) const = default;
 };
-using ConfigMap = std::map<std::string, std::string, std::less<>>;
 
 // Records that this version does not use yet (quotas, credentials, tokens, controllers), unchanged, so
 // that the next snapshot does not lose them. The key is the record's type and what identifies it within the

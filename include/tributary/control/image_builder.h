@@ -55,7 +55,6 @@ class ImageBuilder {
   std::optional<Image> before_transaction_;
   // Topics created or copied since the last publish(). Nobody else sees them, so they are changed in place.
   std::unordered_map<Uuid, std::shared_ptr<TopicImage>, UuidHash> open_topics_;
-  std::map<ConfigResource, std::shared_ptr<ConfigMap>> open_configs_;  // likewise
   // Partitions whose record came before that of the partition with the next lower number.
   std::map<std::pair<Uuid, int32_t>, PartitionImage> waiting_;
   int16_t kraft_version_ = 0;

@@ -3,8 +3,10 @@
 // threads; only one thread may change a given map object.
 #pragma once
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -33,23 +35,37 @@ class PersistentMap {
   // Iterates in key order. Valid while the map, or a copy of it, lives unchanged.
   class Iterator {
    public:
-    const Entry& operator*() const { return path_.back()->entry; }
-    const Entry* operator->() const { return &path_.back()->entry; }
+    using iterator_category = std::forward_iterator_tag;
+    using value_type = Entry;
+    using difference_type = std::ptrdiff_t;
+    using pointer = const Entry*;
+    using reference = const Entry&;
+
+    const Entry& operator*() const { return path_[depth_ - 1]->entry; }
+    const Entry* operator->() const { return &**this; }
     Iterator& operator++() {
-      const Node* node = path_.back()->right.get();
-      path_.pop_back();
-      descend_left(node);
+      descend_left(path_[--depth_]->right.get());
       return *this;
+    }
+    Iterator operator++(int) {
+      const Iterator before = *this;
+      ++*this;
+      return before;
     }
     bool operator==(const Iterator& other) const { return current() == other.current(); }
 
    private:
     friend class PersistentMap;
-    const Node* current() const { return path_.empty() ? nullptr : path_.back(); }
+    static constexpr size_t kMostHeight = 40;  // a higher tree has over 400 million nodes
+
+    const Node* current() const { return depth_ == 0 ? nullptr : path_[depth_ - 1]; }
+    void push(const Node* node) { path_.at(depth_++) = node; }
     void descend_left(const Node* node) {
-      for (; node != nullptr; node = node->left.get()) path_.push_back(node);
+      for (; node != nullptr; node = node->left.get()) push(node);
     }
-    std::vector<const Node*> path_;  // nodes still to be visited, each with its right subtree
+    std::array<const Node*, kMostHeight> path_ =
+        {};  // nodes still to be visited, each with its right subtree
+    size_t depth_ = 0;
   };
 
   bool empty() const { return size_ == 0; }
@@ -108,7 +124,7 @@ class PersistentMap {
       if (compare_(node->entry.first, key)) {
         node = node->right.get();
       } else {
-        it.path_.push_back(node);
+        it.push(node);
         node = node->left.get();
       }
     }

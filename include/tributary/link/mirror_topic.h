@@ -136,8 +136,8 @@ std::string to_json(const MirrorTopic& mirror);
 // All mirrors in one revision of the metadata. Immutable; any thread.
 class MirrorTopics {
  public:
-  // `defaults` is the configuration of the default broker, or null. Entries that have not changed are shared
-  // with `before`.
+  // `defaults` is the configuration of the default broker, or null. Only the settings that have changed since
+  // `before` cost time.
   static std::shared_ptr<const MirrorTopics> read(const control::ConfigMap* defaults,
                                                   const MirrorTopics& before);
 
@@ -147,17 +147,39 @@ class MirrorTopics {
   // Calls `visit` with each mirror's name here and its record.
   template <typename Visit>
   void for_each(Visit visit) const {
-    for (const auto& [name, entry] : topics_) visit(name, entry->mirror);
+    for (const auto& [name, mirror] : topics_) visit(name, *mirror);
   }
+  template <typename Visit>
+  void for_each_of(std::string_view link, Visit visit) const {
+    if (const Records* own = by_link_.find(link))
+      for (const auto& [name, mirror] : *own) visit(name, *mirror);
+  }
+  // Visits those that the brokers are restoring or moving to another state.
+  template <typename Visit>
+  void for_each_unsettled(Visit visit) const {
+    for (const auto& [name, mirror] : unsettled_) visit(name, *mirror);
+  }
+  // Calls `visit(name, record before, record now)` for each changed record. A missing one is null.
+  template <typename Visit>
+  void for_each_change(const MirrorTopics& before, Visit visit) const {
+    Records::for_each_difference(before.topics_, topics_, [&](const auto* was, const auto* is) {
+      visit((was != nullptr ? was : is)->first, was != nullptr ? was->second.get() : nullptr,
+            is != nullptr ? is->second.get() : nullptr);
+    });
+  }
+  bool has_promoted() const { return !promoted_.empty(); }
   // Returns the cluster that `link` has mirrors of, or an empty text if it has none.
   std::string_view cluster_of(std::string_view link) const;
 
  private:
-  struct Entry {
-    std::string text;
-    MirrorTopic mirror;
-  };
-  std::map<std::string, std::shared_ptr<const Entry>, std::less<>> topics_;
+  using Records = control::PersistentMap<std::string, std::shared_ptr<const MirrorTopic>>;
+
+  void add(const std::string& name, MirrorTopic record);
+  void remove(const std::string& name);
+
+  control::ConfigMap settings_;  // from which it was read
+  Records topics_, unsettled_, promoted_;
+  control::PersistentMap<std::string, Records> by_link_;
 };
 
 }  // namespace tributary::link

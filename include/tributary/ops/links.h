@@ -74,8 +74,10 @@ std::string audit_key(std::string_view link);
 // Returns all brokers as resources whose configuration can be read.
 Result<std::vector<ConfigResource>> every_broker(Session& session);
 // Reads the links of all brokers, by name. It fails if a broker cannot be reached, unless `unreached` is
-// given: that gets the first such error, and the broker's partitions are left out.
-Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error>* unreached = nullptr);
+// given: that gets the first such error, and the broker's partitions are left out. `only` names the one
+// link that is needed.
+Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error>* unreached = nullptr,
+                                           const std::string& only = {});
 // Returns whether a reader with such a parameter goes on after this error.
 bool goes_on_without_broker(const Error& error, std::optional<Error>* unreached);
 // Fails with kNotFound if there is no such link, and suggests the most similar name.

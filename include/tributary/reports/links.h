@@ -109,6 +109,7 @@ struct Link {
 };
 
 inline constexpr std::string_view kLinks = "tributary.links";
+inline constexpr std::string_view kOneLink = "tributary.links/";  // and its name; the same form
 struct Links {
   int32_t broker = -1;
   std::vector<Link> links;

@@ -55,12 +55,13 @@ void tell_undeletable(Shard& shard, std::string_view topic, reports::TakeParts d
   done(why.empty() ? reports::Parts() : reports::Parts{std::move(why)});
 }
 
-void tell_links(Shard& shard, std::string_view, reports::TakeParts done) {
+void tell_links(Shard& shard, std::string_view only, reports::TakeParts done) {
   LinkService& service = shard.services().links;
-  ask_links(service, [&service, done = std::move(done)](const LinksReport& links) {
+  const auto tell = [&service, done = std::move(done)](const LinksReport& links) {
     service.agents->refresh_trims();
     done(to_json(links, service.node.node_id));
-  });
+  };
+  ask_links(service, tell, std::string(only));
 }
 
 void tell_failbacks(Shard& shard, std::string_view, reports::TakeParts done) {
@@ -90,6 +91,7 @@ const ServedReport kServedReports[] = {
     {.name = reports::kReach, .ask = tell_reach},
     {.name = reports::kUndeletable, .ask = tell_undeletable},
     {.name = reports::kLinks, .ask = tell_links},
+    {.name = reports::kOneLink, .ask = tell_links},
     {.name = reports::kFailbacks, .ask = tell_failbacks},
     {.name = reports::kActivity, .right = right_for_activity, .ask = ask_activity},
     {.name = reports::kArchiveStatus, .ask = ask_archive_status},

@@ -31,9 +31,9 @@ StoreChange store_change_of(const Shard& shard, NodeId node, const Resource& res
   }
   for (const auto& config : resource.configs) {
     touch(config.name);
-    change.dynamic[std::string(config.name)] = config.value.value_or("");
+    change.dynamic.set(config.name, config.value.value_or(""));
     if constexpr (kIsIncremental) {
-      if (config.config_operation == 1) change.dynamic.erase(std::string(config.name));  // DELETE
+      if (config.config_operation == 1) change.dynamic.erase(config.name);  // DELETE
     }
   }
   return change;

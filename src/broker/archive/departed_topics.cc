@@ -175,7 +175,9 @@ Result<bool> DepartedTopics::purge(const Topic& topic) {
   const auto& [name, id] = topic;
   TRIBUTARY_ASSIGN(const auto found, archive::read_topic(store, node_.cluster_id, name, id));
   // If the last manifest is of a topic without tiering, the objects are a former backup.
-  const bool is_backup = found.has_manifest && !is_set(&found.manifest.configs, "remote.storage.enable");
+  const auto tiering = found.manifest.configs.find("remote.storage.enable");
+  const bool was_tiered = tiering != found.manifest.configs.end() && tiering->second == "true";
+  const bool is_backup = found.has_manifest && !was_tiered;
   if (is_backup || found.manifest.partitions == 0) return true;
   const std::string path = fmt::format("{}/{}/{}/", node_.cluster_id, name, id.to_string());
   spdlog::info("{}: deleting {} in {}, because of remote.log.delete.on.disable", name, path, store.name());

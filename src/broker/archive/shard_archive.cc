@@ -62,7 +62,8 @@ void ShardArchive::on_image(const control::ImagePtr& before, const control::Imag
   };
   // Revisions share what did not change.
   if (defaults_of(before) != defaults_of(now))
-    shard_.for_each_partition([this](replica::Partition& partition) { update_restore(partition); });
+    shard_.links().for_each_changing_partition(
+        [this](replica::Partition& partition) { update_restore(partition); });
 }
 
 void ShardArchive::reconfigure(const control::Image& image) {
@@ -294,7 +295,7 @@ archive::TopicManifest ShardArchive::manifest_of(const replica::Partition& parti
   }
   const control::ConfigMap* configs =
       image.find_config(control::ResourceType::kTopic, partition.name().topic);
-  if (configs != nullptr) manifest.configs = *configs;
+  if (configs != nullptr) manifest.configs = {configs->begin(), configs->end()};
   // Another cluster may have another default, and would delete records.
   const storage::LogConfig& config = partition.log().config();
   if (config.compact_policy)

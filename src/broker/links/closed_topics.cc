@@ -10,7 +10,7 @@ void report_closed_topics(const control::Image& image, const link::MirrorTopics&
                           const link::Failbacks& failbacks, HealthProblems& problems) {
   using Severity = HealthProblem::Severity;
   link::RecoveryState state = link::read_recovery_state(image);
-  mirrors.for_each([&](const std::string& name, const link::MirrorTopic& record) {
+  mirrors.for_each_unsettled([&](const std::string& name, const link::MirrorTopic& record) {
     const bool is_unbegun = record.is_restoring() && record.state == link::MirrorTopicState::kPaused;
     if (is_unbegun && !name.starts_with(link::kSideTopicPrefix) && image.find_topic(name))
       state.abandoned.insert(name);

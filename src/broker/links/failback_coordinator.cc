@@ -44,7 +44,7 @@ void FailbackCoordinator::follow(control::ImagePtr image, std::shared_ptr<const 
   if (mirrors_ != mirrors) {
     mirrors_ = std::move(mirrors);
     has_returning_ = false;
-    mirrors_->for_each([this](const auto&, const link::MirrorTopic& mirror) {
+    mirrors_->for_each_unsettled([this](const auto&, const link::MirrorTopic& mirror) {
       has_returning_ |= mirror.state == link::MirrorTopicState::kReturning;
     });
   }

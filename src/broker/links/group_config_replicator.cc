@@ -109,8 +109,7 @@ void GroupConfigReplicator::take(const wire::DescribeConfigsResponse* answer) {
     }
     control::ConfigMap there;
     for (const auto& config : result.configs)
-      if (config.value && config.config_source == kOfTheGroupItself)
-        there.emplace(config.name, *config.value);
+      if (config.value && config.config_source == kOfTheGroupItself) there.set(config.name, *config.value);
     const control::ConfigMap* here = image_->find_config(control::ResourceType::kGroup, group);
     if (const std::string own = configs_.follow(group, there, here ? *here : control::ConfigMap{}, changes);
         !own.empty())

@@ -11,23 +11,24 @@
 
 namespace tributary::broker {
 
-void ask_links(LinkService& service, std::function<void(const LinksReport&)> done) {
-  const auto report_of = [](Shard& shard) {
+void ask_links(LinkService& service, std::function<void(const LinksReport&)> done, const std::string& only) {
+  const auto report_of = [only](Shard& shard) {
     LinksReport own;
-    shard.links().report(own.copies);
-    own.counts = shard.links().counts();
+    shard.links().report(only, own.copies);
+    if (only.empty()) own.counts = shard.links().counts();
     return own;
   };
-  ask_shards(service.node, report_of, [&service, done = std::move(done)](std::vector<LinksReport>& by_shard) {
-    LinksReport report;
-    report.links = service.agents->report();
-    for (LinksReport& own : by_shard) {
-      std::ranges::move(own.copies, std::back_inserter(report.copies));
-      for (const auto& [flow, some] : own.counts) report.counts[flow].add(some);
-    }
-    report.conclude();
-    done(report);
-  });
+  ask_shards(service.node, report_of,
+             [&service, only, done = std::move(done)](std::vector<LinksReport>& by_shard) {
+               LinksReport report;
+               report.links = service.agents->report(only);
+               for (LinksReport& own : by_shard) {
+                 std::ranges::move(own.copies, std::back_inserter(report.copies));
+                 for (const auto& [flow, some] : own.counts) report.counts[flow].add(some);
+               }
+               report.conclude();
+               done(report);
+             });
 }
 
 namespace {
@@ -192,6 +193,8 @@ class LinkParts {
 }  // namespace
 
 std::vector<std::string> to_json(const LinksReport& report, NodeId broker) {
+  std::map<std::string_view, std::vector<const CopyReport*>> copies;  // by link
+  for (const CopyReport& copy : report.copies) copies[copy.link].push_back(&copy);
   reports::Parts all;
   for (const LinkReport& link : report.links) {
     LinkParts parts(link, broker, all);
@@ -199,9 +202,7 @@ std::vector<std::string> to_json(const LinksReport& report, NodeId broker) {
     for (const auto& [topic, text] : link.notes) parts.add(&reports::Link::notes, {topic, text});
     for (const auto& [topic, offered] : link.returns)
       parts.add(&reports::Link::returns, to_told(link, topic, offered));
-    for (const CopyReport& copy : report.copies) {
-      if (copy.link == link.name) parts.add(&reports::Link::flows, to_told(copy));
-    }
+    for (const CopyReport* copy : copies[link.name]) parts.add(&reports::Link::flows, to_told(*copy));
     for (const reports::LinkFailback& one : link.failbacks) parts.add(&reports::Link::failbacks, one);
     parts.close();
   }

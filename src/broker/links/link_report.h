@@ -105,8 +105,10 @@ struct LinksReport {
   void conclude();
 };
 
-// `done` is called once, when all shards have answered, on one of their threads. Any thread.
-void ask_links(LinkService& service, std::function<void(const LinksReport&)> done);
+// `done` is called once, when all shards have answered, on one of their threads. Any thread. A report
+// on `only` one link has no counts.
+void ask_links(LinkService& service, std::function<void(const LinksReport&)> done,
+               const std::string& only = {});
 // Returns the JSON that `tributary link` reads. Each text is a complete object, and short enough for a string
 // in a response.
 std::vector<std::string> to_json(const LinksReport& report, NodeId broker);

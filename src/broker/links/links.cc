@@ -11,12 +11,14 @@ namespace tributary::broker {
 
 namespace {
 void log_mirror_steps(const link::MirrorTopics& before, const link::MirrorTopics& now) {
-  now.for_each([&](const std::string& topic, const link::MirrorTopic& mirror) {
-    const link::MirrorTopic* was = before.find(topic);
-    if (was == nullptr || was->state == mirror.state) return;
-    spdlog::info("link {}: mirror {}: {} -> {}", mirror.link, topic, name_of(was->state),
-                 name_of(mirror.state));
+  now.for_each_change(before, [](const std::string& topic, const auto* was, const auto* is) {
+    if (was == nullptr || is == nullptr || was->state == is->state) return;
+    spdlog::info("link {}: mirror {}: {} -> {}", is->link, topic, name_of(was->state), name_of(is->state));
   });
+}
+
+bool defines_links(const std::string& setting) {
+  return setting.starts_with(link::kLinkConfigPrefix) || setting.starts_with(link::kWaiverConfigPrefix);
 }
 
 void log_failback_steps(const auto& before, const auto& now) {
@@ -60,19 +62,10 @@ void Links::reconfigure(const control::ImagePtr& image) {
     const link::FailbacksPtr earlier = std::exchange(failbacks_, link::Failbacks::read(defaults, failbacks_));
     log_failback_steps(earlier->orders, failbacks_->orders);
     log_failback_steps(earlier->cuts, failbacks_->cuts);
-    if (std::exchange(values_, node_.values) != node_.values && defaults != nullptr) say_unused(defaults);
-    const auto wanted = definitions(defaults);
-    std::erase_if(links_, [&](const auto& link) { return !wanted.contains(link.first); });
-    for (const auto& [name, text] : wanted) {
-      Held& held = links_[name];
-      const bool is_current =
-          held.values && held.text == text &&
-          (held.values == values_ ||
-           (held.refusal.empty() && have_same_credentials(*held.values, *values_, held.credentials)));
-      if (!is_current) define(name, text, held);
-      held.waiver = link::read_waiver(name, defaults);
-    }
-    tell_shards();
+    const bool has_new_values = std::exchange(values_, node_.values) != node_.values;
+    if (has_new_values && defaults != nullptr) say_unused(defaults);
+    if (has_new_values || control::ConfigMap::has_changed(defaults_of(image_), defaults, defines_links))
+      follow_definitions(defaults);
   }
   image_ = image;
   report_closed_topics(*image_, *mirrors_, *failbacks_, node_.problems);
@@ -84,6 +77,21 @@ void Links::reconfigure(const control::ImagePtr& image) {
     if (held.agent) held.agent->follow(image_, mirrors_, failbacks_);
   }
   tell_doubts();
+}
+
+void Links::follow_definitions(const control::ConfigMap* defaults) {
+  const auto wanted = definitions(defaults);
+  std::erase_if(links_, [&](const auto& link) { return !wanted.contains(link.first); });
+  for (const auto& [name, text] : wanted) {
+    Held& held = links_[name];
+    const bool is_current =
+        held.values && held.text == text &&
+        (held.values == values_ ||
+         (held.refusal.empty() && have_same_credentials(*held.values, *values_, held.credentials)));
+    if (!is_current) define(name, text, held);
+    held.waiver = link::read_waiver(name, defaults);
+  }
+  tell_shards();
 }
 
 void Links::set_replaced(bool is_replaced) {
@@ -250,9 +258,10 @@ Links::Limit Links::limit_of(const std::string& link, link::GroupOffset& offset)
   return limit;
 }
 
-std::vector<LinkReport> Links::report() const {
+std::vector<LinkReport> Links::report(const std::string& only) const {
   std::vector<LinkReport> reports;
   for (const auto& [name, held] : links_) {
+    if (!only.empty() && name != only) continue;
     LinkReport& report = reports.emplace_back();
     if (held.agent) {
       report = held.agent->report();
@@ -268,11 +277,14 @@ std::vector<LinkReport> Links::report() const {
   }
   // Also reports deleted links that still have mirrors, because clients cannot write to these mirrors.
   std::set<std::string> gone;
-  mirrors_->for_each([&](const std::string& topic, const link::MirrorTopic& mirror) {
+  const auto note = [&](const std::string& topic, const link::MirrorTopic& mirror) {
     const bool is_own = mirror.state == link::MirrorTopicState::kPromoted || mirror.link.empty();
     if (!is_own && !links_.contains(mirror.link) && image_->find_topic(topic)) gone.insert(mirror.link);
-  });
-  if (image_ && !link::read_recovery_state(*image_).ordered.empty()) gone.emplace(link::kArchiveLink);
+  };
+  only.empty() ? mirrors_->for_each(note) : mirrors_->for_each_of(only, note);
+  if ((only.empty() || only == link::kArchiveLink) && image_ &&
+      !link::read_recovery_state(*image_).ordered.empty())
+    gone.emplace(link::kArchiveLink);
   for (const std::string& name : gone) {
     LinkReport& report = reports.emplace_back();
     report.name = name;

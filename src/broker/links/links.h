@@ -33,7 +33,7 @@ class Links {
   void plan_again();                                  // the hold has changed
   void set_replaced(bool is_replaced);                // by a recovery
   void tell_doubts();  // an agent has learned which topics its source has replaced
-  std::vector<LinkReport> report() const;
+  std::vector<LinkReport> report(const std::string& only) const;  // an empty name: all links
   size_t count() const { return links_.size(); }
 
   // What the other links that gather into the same partition allow; see link::GroupOffset::limit.
@@ -60,6 +60,7 @@ class Links {
   };
 
   std::map<std::string, std::string> definitions(const control::ConfigMap* defaults) const;
+  void follow_definitions(const control::ConfigMap* defaults);
   void say_unused(const control::ConfigMap* defaults) const;
   Result<link::LinkDefinition> parse(const std::string& name, const std::string& text) const;
   void define(const std::string& name, const std::string& text, Held& held);

@@ -36,7 +36,8 @@ void Promotions::follow(control::ImagePtr image, std::shared_ptr<const link::Mir
   if (mirrors_ != mirrors) {
     mirrors_ = std::move(mirrors);
     any_ = false;
-    mirrors_->for_each([this](const auto&, const auto& mirror) { any_ |= link::awaits_leaders(mirror); });
+    mirrors_->for_each_unsettled(
+        [this](const auto&, const auto& mirror) { any_ |= link::awaits_leaders(mirror); });
   }
   if (any_ || link::has_recovery(*image_)) poll_.follow(image_);
 }

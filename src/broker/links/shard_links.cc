@@ -485,12 +485,15 @@ void ShardLinks::on_config(replica::Partition& partition) {
   }
 }
 
-void ShardLinks::report(std::vector<CopyReport>& copies) const {
+void ShardLinks::report(const std::string& only, std::vector<CopyReport>& copies) const {
   for (const auto& [name, link] : links_)
-    if (name != link::kSavingLink) link.report(copies);
-  shard_.for_each_partition([&](const replica::Partition& partition) {
+    if (name != link::kSavingLink && (only.empty() || name == only)) link.report(copies);
+  const auto add = [&](const replica::Partition& partition) {
     if (partition.is_leader() && !report_closed(partition, copies)) report_rest(partition, copies);
-  });
+  };
+  if (only.empty() || only == link::kArchiveLink) return shard_.for_each_partition(add);
+  mirrors_->for_each_of(
+      only, [&](const std::string& topic, const auto&) { shard_.for_each_partition_of(topic, add); });
 }
 
 // Tells a recovery where a log ends that it is about to copy. Returns false for other partitions.
@@ -623,13 +626,24 @@ void ShardLinks::on_image(const control::ImagePtr& before, const control::ImageP
       std::exchange(in_recovery_, link::has_recovery(*image) ? image : nullptr) != nullptr;
   // Revisions share the parts that did not change, so it is enough to compare pointers.
   if (!was_in_recovery && !in_recovery_ && defaults_of(before) == defaults_of(image)) return;
-  mirrors_ = link::MirrorTopics::read(defaults_of(image), *mirrors_);
-  failbacks_ = link::Failbacks::read(defaults_of(image), failbacks_);
-  shard_.for_each_partition([&](replica::Partition& partition) {
+  earlier_mirrors_ = std::exchange(mirrors_, link::MirrorTopics::read(defaults_of(image), *mirrors_));
+  const link::FailbacksPtr earlier =
+      std::exchange(failbacks_, link::Failbacks::read(defaults_of(image), failbacks_));
+  const auto follow = [this](replica::Partition& partition) {
     note_origin(partition);
     if (partition.is_leader()) take_step(partition);
     keep_positions(partition);
-  });
+  };
+  const bool affects_all = was_in_recovery || in_recovery_ || earlier != failbacks_;
+  affects_all ? shard_.for_each_partition(follow) : for_each_changing_partition(follow);
+}
+
+void ShardLinks::for_each_changing_partition(const std::function<void(replica::Partition&)>& visit) const {
+  std::set<std::string_view> topics;
+  const auto add = [&](const std::string& topic, auto&&...) { topics.insert(topic); };
+  mirrors_->for_each_change(*earlier_mirrors_, add);
+  mirrors_->for_each_unsettled(add);
+  for (const std::string_view topic : topics) shard_.for_each_partition_of(topic, visit);
 }
 
 // Handles a topic that is becoming a mirror again, or is leaving its source.

@@ -190,7 +190,7 @@ class ShardLinks final : public ShardPart {
   void on_config(replica::Partition& partition) override;
   void on_removing(replica::Partition& partition) override;
   void stop() override;
-  void report(std::vector<CopyReport>& copies) const;
+  void report(const std::string& only, std::vector<CopyReport>& copies) const;  // see Links::report
   reports::Failbacks report_failbacks() const;
   void set_doubts(const WriteDoubts& doubts);
   std::optional<WriteBlock> block_of(const std::string& topic) const;
@@ -201,6 +201,8 @@ class ShardLinks final : public ShardPart {
 
   // Finds out which topics are mirrors, since only their links may write to them.
   void on_image(const control::ImagePtr& before, const control::ImagePtr& now) override;
+  // Visits the partitions of the mirrors whose records are unsettled, or were changed with the settings.
+  void for_each_changing_partition(const std::function<void(replica::Partition&)>& visit) const;
   bool is_mirror(std::string_view topic) const;
   // Remembers that a mirror has a fork while its link is paused.
   void note_forked(const replica::Partition& partition, bool is_forked);
@@ -249,6 +251,7 @@ class ShardLinks final : public ShardPart {
   std::set<std::string> defined_;                  // the names of all links
   std::shared_ptr<const ExpectedLinks> expected_;  // null until the definitions are read
   std::shared_ptr<const link::MirrorTopics> mirrors_ = std::make_shared<const link::MirrorTopics>();
+  std::shared_ptr<const link::MirrorTopics> earlier_mirrors_ = mirrors_;
   link::FailbacksPtr failbacks_ = link::Failbacks::read(nullptr);
   WriteDoubts doubts_;
 };

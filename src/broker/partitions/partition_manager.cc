@@ -372,11 +372,12 @@ void PartitionManager::apply(const control::ImagePtr& image) {
 namespace {
 
 // The brokers' settings include the records of links and mirrored topics, which do not affect logs.
-control::ConfigMap settings_of_logs(const control::Image& image, std::string_view broker) {
-  const control::ConfigMap* all = image.find_config(control::ResourceType::kBroker, broker);
-  control::ConfigMap settings = all ? *all : control::ConfigMap();
-  std::erase_if(settings, [](const auto& setting) { return setting.first.starts_with("tributary."); });
-  return settings;
+bool have_log_defaults_changed(const control::Image& before, const control::Image& now,
+                               std::string_view broker) {
+  return control::ConfigMap::has_changed(
+      before.find_config(control::ResourceType::kBroker, broker),
+      now.find_config(control::ResourceType::kBroker, broker),
+      [](const std::string& name) { return !name.starts_with("tributary."); });
 }
 
 }  // namespace
@@ -387,7 +388,7 @@ void PartitionManager::pass_changed_configs(const control::Image& before) {
   control::Image::for_each_config_change(before, *image_, [&](const control::ConfigResource& resource) {
     if (resource.type == control::ResourceType::kBroker &&
         (resource.name.empty() || resource.name == std::to_string(raw(node_.node_id))))
-      defaults_changed |= settings_of_logs(before, resource.name) != settings_of_logs(*image_, resource.name);
+      defaults_changed |= have_log_defaults_changed(before, *image_, resource.name);
     if (resource.type != control::ResourceType::kTopic) return;
     if (auto topic = image_->find_topic(resource.name)) changed.push_back(std::move(topic));
   });

@@ -77,6 +77,7 @@ std::vector<schema::Origin> TopicOrigins::of(std::string_view topic) const {
 
 std::vector<schema::Promotion> TopicOrigins::promotions() const {
   std::vector<schema::Promotion> found;
+  if (!mirrors->has_promoted()) return found;
   std::map<std::string, std::string> tokens;  // of all promotions, by context
   std::set<std::string> with_mirrors;
   mirrors->for_each([&](const std::string& name, const link::MirrorTopic& mirror) {

@@ -277,6 +277,15 @@ void Shard::for_each_partition(const std::function<void(replica::Partition&)>& v
   }
 }
 
+void Shard::for_each_partition_of(std::string_view topic,
+                                  const std::function<void(replica::Partition&)>& visit) {
+  const auto slot = topics_by_name_.find(topic);
+  if (slot == topics_by_name_.end()) return;
+  for (auto& partition : slot->second->partitions) {
+    if (partition) visit(*partition);
+  }
+}
+
 // ---- turns
 
 void Shard::schedule_write(replica::Partition& partition) {

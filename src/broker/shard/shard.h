@@ -162,6 +162,7 @@ class Shard final : public net::IoThread {
                                              : wire::ErrorCode::kNotLeaderOrFollower;
   }
   void for_each_partition(const std::function<void(replica::Partition&)>& visit);
+  void for_each_partition_of(std::string_view topic, const std::function<void(replica::Partition&)>& visit);
   size_t partition_count() const { return partition_count_; }
 
   const std::vector<ShardCoordinators*>& coordinators() { return parts_.coordinators; }

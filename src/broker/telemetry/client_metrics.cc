@@ -75,7 +75,7 @@ auto ClientMetrics::subscriptions_in(const control::Image& image) -> std::shared
   const Lock lock(mutex_);
   if (next.sources == subscriptions_->sources) return subscriptions_;
   for (auto at = first_subscription(image); is_subscription(image, at); ++at) {
-    if (auto parsed = telemetry::Subscription::parse(*at->second)) {
+    if (auto parsed = telemetry::Subscription::parse({at->second->begin(), at->second->end()})) {
       next.valid.push_back(std::move(*parsed));
     } else {  // Apache Kafka's controllers accept more kinds of regular expressions
       spdlog::warn("subscription {:?} to client metrics is ignored: {}", at->first.name,

@@ -79,7 +79,7 @@ std::set<std::string> topics_failing_back(const FailbackView& here) {
   }
   for (const auto& [name, cut] : here.failbacks.cuts)
     if (cut->is_open() || is_stale(*cut, here.image.find_topic(name))) add(name, cut->link);
-  here.mirrors.for_each([&](const std::string& name, const MirrorTopic& record) {
+  here.mirrors.for_each_unsettled([&](const std::string& name, const MirrorTopic& record) {
     if (record.state == MirrorTopicState::kReturning) add(name, record.link);
   });
   return topics;

@@ -216,38 +216,50 @@ std::string to_json(const MirrorTopic& mirror) {
 
 std::shared_ptr<const MirrorTopics> MirrorTopics::read(const control::ConfigMap* defaults,
                                                        const MirrorTopics& before) {
-  auto topics = std::make_shared<MirrorTopics>();
-  if (defaults == nullptr) return topics;
-  for (auto at = defaults->lower_bound(kMirrorConfigPrefix);
-       at != defaults->end() && at->first.starts_with(kMirrorConfigPrefix); ++at) {
-    const auto& [key, text] = *at;
-    std::string name = key.substr(kMirrorConfigPrefix.size());
-    const auto known = before.topics_.find(name);
-    if (known != before.topics_.end() && known->second->text == text) {
-      topics->topics_.insert(*known);
-      continue;
-    }
-    auto entry = std::make_shared<Entry>(Entry{text, {}});
-    if (auto mirror = parse_mirror_topic(text)) {
-      entry->mirror = std::move(*mirror);
-    } else {
-      entry->mirror.reason = fmt::format("{}: {}", key, mirror.error().message);
-    }
-    topics->topics_.emplace(std::move(name), std::move(entry));
-  }
+  auto topics = std::make_shared<MirrorTopics>(before);
+  topics->settings_ = defaults != nullptr ? *defaults : control::ConfigMap();
+  const auto follow = [&](const std::string& key, const std::string* was, const std::string* text) {
+    if (!key.starts_with(kMirrorConfigPrefix)) return;
+    const std::string name = key.substr(kMirrorConfigPrefix.size());
+    if (was != nullptr) topics->remove(name);
+    if (text == nullptr) return;
+    auto record = parse_mirror_topic(*text);
+    MirrorTopic unreadable;
+    if (!record) unreadable.reason = fmt::format("{}: {}", key, record.error().message);
+    topics->add(name, std::move(record).value_or(std::move(unreadable)));
+  };
+  control::ConfigMap::for_each_change(&before.settings_, defaults, follow);
   return topics;
 }
 
+void MirrorTopics::add(const std::string& name, MirrorTopic record) {
+  const auto mirror = std::make_shared<const MirrorTopic>(std::move(record));
+  topics_.set(name, mirror);
+  if (mirror->state == MirrorTopicState::kPromoted) promoted_.set(name, mirror);
+  if (is_on_its_way(mirror->state) || mirror->state == MirrorTopicState::kReturning ||
+      mirror->is_restoring() || mirror->handover.step == HandoverStep::kCatchingUp)
+    unsettled_.set(name, mirror);
+  const Records* known = by_link_.find(mirror->link);
+  Records own = known != nullptr ? *known : Records();
+  own.set(name, mirror);
+  by_link_.set(mirror->link, std::move(own));
+}
+
+void MirrorTopics::remove(const std::string& name) {
+  const std::string link = find(name)->link;
+  Records own = *by_link_.find(link);
+  for (Records* records : {&topics_, &unsettled_, &promoted_, &own}) records->erase(name);
+  own.empty() ? by_link_.erase(link) : by_link_.set(link, std::move(own));
+}
+
 const MirrorTopic* MirrorTopics::find(std::string_view topic) const {
-  const auto at = topics_.find(topic);
-  return at == topics_.end() ? nullptr : &at->second->mirror;
+  const auto* mirror = topics_.find(topic);
+  return mirror != nullptr ? mirror->get() : nullptr;
 }
 
 std::string_view MirrorTopics::cluster_of(std::string_view link) const {
-  for (const auto& [topic, entry] : topics_) {
-    if (entry->mirror.link == link) return entry->mirror.cluster_id;
-  }
-  return {};
+  const Records* own = by_link_.find(link);
+  return own != nullptr ? own->begin()->second->cluster_id : std::string_view();
 }
 
 }  // namespace tributary::link

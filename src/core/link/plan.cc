@@ -265,8 +265,8 @@ void Planner::refuse_for_good(const std::string& topic, std::string why) {
 
 // Reports this link's mirrors that no longer have a source, because clients still cannot write to them.
 void Planner::refuse_left_over() {
-  here_.mirrors.for_each([this](const std::string& name, const MirrorTopic& mirror) {
-    if (mirror.link != link_.name || !is_copied(mirror.state) || planned_.contains(name)) return;
+  here_.mirrors.for_each_of(link_.name, [this](const std::string& name, const MirrorTopic& mirror) {
+    if (!is_copied(mirror.state) || planned_.contains(name)) return;
     if (!here_.image.find_topic(name)) return;
     refuse(name,
            source_.topics.contains(mirror.topic)

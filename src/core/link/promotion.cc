@@ -9,7 +9,7 @@ using State = MirrorTopicState;
 
 template <typename Visit>
 void for_each_on_its_way(const PromotionView& here, Visit visit) {
-  here.mirrors.for_each([&](const std::string& name, const MirrorTopic& mirror) {
+  here.mirrors.for_each_unsettled([&](const std::string& name, const MirrorTopic& mirror) {
     if (awaits_leaders(mirror) && coordinator_of(mirror.link, here.image) == here.self)
       visit(name, mirror, here.image.find_topic(name));
   });

@@ -44,7 +44,7 @@ Result<control::ConfigMap> Side::read_settings(const std::string& topic) {
                    }));
   if (session_.report.failed()) return fail(Errc::kUnsupported, session_.report.remarks().front().text);
   control::ConfigMap settings;
-  for (const ops::ConfigEntry& entry : lists.front()) settings[entry.name] = entry.value.value_or("");
+  for (const ops::ConfigEntry& entry : lists.front()) settings.set(entry.name, entry.value.value_or(""));
   return settings;
 }
 
@@ -85,11 +85,10 @@ std::string Side::setting(const std::string& key) const {
 
 Result<Cleanup> Side::cleanup(const std::string& topic) {
   if (const auto known = cleanups_.find(topic); known != cleanups_.end()) return known->second;
-  TRIBUTARY_ASSIGN(auto settings, read_settings(topic));
-  const auto number = [&](const char* key) { return parse_number<int64_t>(settings[key]).value_or(-1); };
-  const auto has_policy = [&](const char* word) {
-    return settings["cleanup.policy"].find(word) != std::string::npos;
-  };
+  TRIBUTARY_ASSIGN(const auto settings, read_settings(topic));
+  const auto text = [&](const char* key) { return settings.contains(key) ? settings.at(key) : ""; };
+  const auto number = [&](const char* key) { return parse_number<int64_t>(text(key)).value_or(-1); };
+  const auto has_policy = [&](const char* word) { return text("cleanup.policy").contains(word); };
   Cleanup cleanup{has_policy("compact"), {}, number("max.message.bytes")};
   if (has_policy("delete")) cleanup.retention_ms = number("retention.ms");
   if (cleanup.retention_ms >= 0) cleanup.expires_after_ms = cleanup.retention_ms;

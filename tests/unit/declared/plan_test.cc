@@ -116,7 +116,7 @@ TEST(DeclaredMarks, EachBrokerKeepsItsOwn) {
     for (const auto& [key, value] : store_marks(marks, self, registered, stored)) {
       EXPECT_LT(value.value_or("").size(), 32'000u);
       stored.erase(key);
-      if (value) stored[key] = *value;
+      if (value) stored.set(key, *value);
     }
     EXPECT_TRUE(store_marks(marks, self, registered, stored).empty());
     return read_marks(stored);

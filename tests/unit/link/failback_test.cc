@@ -28,7 +28,7 @@ FailbackOrder random_order(Random& random) {
 void take_step(const SettingsStep& step, control::ConfigMap& settings) {
   for (const auto& [key, value] : step) {
     EXPECT_LE(value.value_or("").size(), kLongestConfigValue);
-    value ? void(settings[key] = *value) : void(settings.erase(key));
+    value ? settings.set(key, *value) : settings.erase(key);
   }
 }
 

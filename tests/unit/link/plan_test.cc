@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "tributary/base/random.h"
 #include "unit/control/test_cluster.h"
 
 namespace tributary::link {
@@ -521,7 +522,7 @@ TEST(MirrorTopics, AreReadWhereTheyChanged) {
 
   control::ConfigMap configs{{"tributary.link.eu", "{}"}, {"tributary.mirror.a", to_json(mirror)}};
   const auto first = MirrorTopics::read(&configs, {});
-  configs["tributary.mirror.b"] = to_json(mirror);
+  configs.set("tributary.mirror.b", to_json(mirror));
   const auto second = MirrorTopics::read(&configs, *first);
   EXPECT_EQ(second->find("a"), first->find("a"));
   EXPECT_EQ(first->find("b"), nullptr);
@@ -529,6 +530,48 @@ TEST(MirrorTopics, AreReadWhereTheyChanged) {
   EXPECT_EQ(second->cluster_of("eu"), "edge");
   EXPECT_EQ(second->cluster_of("us"), "");
   EXPECT_EQ(MirrorTopics::read(nullptr, *second)->find("a"), nullptr);
+}
+
+TEST(MirrorTopics, RandomChanges_KeepTheIndexesRight) {
+  using Names = std::set<std::string>;
+  using enum MirrorTopicState;
+  Random random(20270108);
+  control::ConfigMap configs;
+  std::map<std::string, MirrorTopic> model;
+  auto mirrors = MirrorTopics::read(nullptr, {});
+  for (int step = 0; step < 2000; ++step) {
+    const std::string name = fmt::format("t{}", random.below(8));
+    const std::array states{kMirror, kPaused, kPromoting, kDetaching, kPromoted, kReturning, kRejoining};
+    const MirrorTopic record{random.below(2) == 0 ? "eu" : "us",     "f", "edge", name, test_id(1),
+                             states.at(random.below(states.size())), ""};
+    const auto earlier = model;
+    if (random.below(3) == 0) {
+      model.erase(name);
+      configs.erase("tributary.mirror." + name);
+    } else {
+      model[name] = record;
+      configs.set("tributary.mirror." + name, to_json(record));
+    }
+    const auto before = std::exchange(mirrors, MirrorTopics::read(&configs, *mirrors));
+    const auto where = [&](const auto& holds) {
+      Names names;
+      for (const auto& [topic, mirror] : model)
+        if (holds(mirror)) names.insert(topic);
+      return names;
+    };
+    Names of_eu, unsettled, changed;
+    mirrors->for_each_of("eu", [&](const auto& topic, const auto&) { of_eu.insert(topic); });
+    mirrors->for_each_unsettled([&](const auto& topic, const auto&) { unsettled.insert(topic); });
+    mirrors->for_each_change(*before, [&](const auto& topic, auto&&...) { changed.insert(topic); });
+    ASSERT_EQ(of_eu, where([](const auto& one) { return one.link == "eu"; }));
+    ASSERT_EQ(unsettled, where([](const auto& one) {
+                return one.state != kMirror && one.state != kPaused && one.state != kPromoted;
+              }));
+    ASSERT_EQ(changed, model == earlier ? Names() : Names{name});
+    ASSERT_EQ(mirrors->has_promoted(),
+              !where([](const auto& one) { return one.state == kPromoted; }).empty());
+    ASSERT_EQ(mirrors->cluster_of("eu"), of_eu.empty() ? "" : "edge");
+  }
 }
 
 }  // namespace

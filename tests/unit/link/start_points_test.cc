@@ -27,7 +27,7 @@ class StartPointsTest : public testing::Test {
       StartPoints points(*link, &configs_);
       auto found = points.find({0, name, name}, there);
       without_ends_ = points.without_ends();
-      for (const auto& [key, text] : points.changes()) configs_[key] = text;
+      for (const auto& [key, text] : points.changes()) configs_.set(key, text);
       if (found) return found;
     }
     return std::nullopt;
@@ -68,7 +68,7 @@ TEST_F(StartPointsTest, EndsOfVeryManyPartitions_AreNotWrittenDown) {
   const std::vector<Offset> ends(9000, 1'000'000'000);
   const auto start = find("t", topic(1, ends));
   ASSERT_TRUE(start);
-  EXPECT_LT(configs_["tributary.start.eu.f.t"].size(), 32'767u);
+  EXPECT_LT(configs_.at("tributary.start.eu.f.t").size(), 32'767u);
   EXPECT_EQ(start->of(8999).kind, StartKind::kLatest);
   EXPECT_EQ(start->of(9000).kind, StartKind::kEarliest);
 }

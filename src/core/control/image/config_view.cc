@@ -31,9 +31,7 @@ std::optional<std::string> to_string(std::optional<std::string_view> text) {
 }  // namespace
 
 const std::string* find_value(const ConfigMap* map, std::string_view name) {
-  if (map == nullptr) return nullptr;
-  const auto found = map->find(name);
-  return found == map->end() ? nullptr : &found->second;
+  return map == nullptr ? nullptr : map->value_of(name);
 }
 
 ConfigView::ConfigView(const Image& image, const config::Values& values, NodeId node)

@@ -74,6 +74,15 @@ class Describer {
 
   bool wanted(std::string_view name) const { return wanted_.empty() || wanted_.contains(name); }
 
+  // Calls `visit` with the name and the value of each wanted setting. `configs` may be null.
+  void for_each_wanted(const ConfigMap* configs, const auto& visit) const {
+    if (configs == nullptr) return;
+    if (wanted_.empty())
+      for (const auto& [name, value] : *configs) visit(name, value);
+    for (const std::string_view name : wanted_)
+      if (const auto found = configs->find(name); found != configs->end()) visit(found->first, found->second);
+  }
+
   Rows topic_rows(std::string_view topic) {
     if (auto fault = topic_name_fault(topic)) {
       return tl::unexpected(Fault{ErrorCode::kInvalidTopicException, std::move(*fault)});
@@ -169,21 +178,18 @@ class Describer {
   Rows stored_rows(ResourceType type, std::string_view name, ConfigSource source) {
     if (name.empty()) return invalid("The name must not be empty");
     Rows rows;
-    const ConfigMap* configs = image_.find_config(type, name);
-    if (configs == nullptr) return rows;
-    for (const auto& [key, value] : *configs) {
-      if (wanted(key)) rows->push_back(make_row(key, value, {{key, value, source}}, false));
-    }
+    for_each_wanted(image_.find_config(type, name), [&](const std::string& key, const std::string& value) {
+      rows->push_back(make_row(key, value, {{key, value, source}}, false));
+    });
     return rows;
   }
 
   // Returns only what is set in the cluster-wide default.
   Rows cluster_rows() {
     Rows rows;
-    if (view_.cluster() == nullptr) return rows;
-    for (const auto& [name, value] : *view_.cluster()) {
-      if (wanted(name)) rows->push_back(broker_row(name, value, false));
-    }
+    for_each_wanted(view_.cluster(), [&](const std::string& name, const std::string& value) {
+      rows->push_back(broker_row(name, value, false));
+    });
     return rows;
   }
 
@@ -199,10 +205,8 @@ class Describer {
       if (setting == nullptr || shown(*setting) || wanted_.contains(name)) names.insert(name);
     };
     for (const auto& [name, entry] : values_.explicit_values()) add(name);
-    for (const ConfigMap* map : {view_.broker(), view_.cluster()}) {
-      if (map == nullptr) continue;
-      for (const auto& [name, value] : *map) add(name);
-    }
+    for (const ConfigMap* map : {view_.broker(), view_.cluster()})
+      for_each_wanted(map, [&](const std::string& name, const std::string&) { add(name); });
     return names;
   }
 

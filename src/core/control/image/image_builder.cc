@@ -93,7 +93,6 @@ Result<ImagePtr> ImageBuilder::publish(Offset offset, LeaderEpoch epoch) {
   for (const auto& [id, topic] : open_topics_)
     TRIBUTARY_ASSERT(state_.find_topic(id) == topic, "changes of {} would be lost", topic->name);
   open_topics_.clear();
-  open_configs_.clear();
   has_news_ = false;
   auto image = std::make_shared<Image>(in_transaction() ? *before_transaction_ : state_);
   image->offset_ = offset;
@@ -106,7 +105,6 @@ Status ImageBuilder::Handlers::on(ImageBuilder& builder, const wire::metadata::B
   if (builder.in_transaction())
     return fail(Errc::kCorruption, "a metadata transaction begins inside another one");
   builder.open_topics_.clear();
-  builder.open_configs_.clear();
   builder.before_transaction_ = builder.state_;
   return {};
 }
@@ -122,7 +120,6 @@ Status ImageBuilder::Handlers::on(ImageBuilder& builder, const wire::metadata::A
   if (!builder.in_transaction())
     return fail(Errc::kCorruption, "the metadata log aborts a transaction that has not begun");
   builder.open_topics_.clear();
-  builder.open_configs_.clear();
   builder.waiting_.clear();
   builder.state_ = *builder.before_transaction_;
   builder.before_transaction_.reset();

@@ -116,14 +116,8 @@ Status ImageBuilder::Handlers::keep(ImageBuilder& builder, const RecordFrame& fr
 void ImageBuilder::put_config(const ConfigResource& resource, std::string_view name,
                               std::optional<std::string_view> value) {
   const auto* found = state_.configs_.find(resource);
-  std::shared_ptr<ConfigMap>& map = open_configs_[resource];
-  if (!found || *found != map)
-    map = found ? std::make_shared<ConfigMap>(**found) : std::make_shared<ConfigMap>();
-  if (value) {
-    map->insert_or_assign(std::string(name), std::string(*value));
-  } else if (const auto at = map->find(name); at != map->end()) {
-    map->erase(at);
-  }
+  const auto map = found ? std::make_shared<ConfigMap>(**found) : std::make_shared<ConfigMap>();
+  value ? map->set(name, *value) : map->erase(name);
   if (map->empty()) {
     state_.configs_.erase(resource);
   } else {

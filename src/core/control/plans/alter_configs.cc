@@ -113,8 +113,8 @@ Checked<void> check_keys(const Configs& configs, NeedsValue needs_value) {
 
 Checked<void> check_strings(std::string_view resource, const ConfigMap& configs,
                             const SettingNames& touched) {
-  const bool fit = std::ranges::all_of(configs, [&](const auto& config) {
-    return !touched.contains(config.first) || (fits_record(config.first) && fits_record(config.second));
+  const bool fit = std::ranges::all_of(touched, [&](std::string_view name) {
+    return !configs.contains(name) || (fits_record(name) && fits_record(configs.at(name)));
   });
   if (fit && fits_record(resource)) return {};
   return refuse(ErrorCode::kInvalidRequest,
@@ -127,7 +127,7 @@ Checked<void> keep_last_node_id(const ConfigMap& present, ConfigMap& next, const
   const std::string* asked = find_value(&next, kLastNodeId);
   if (touched.contains(kLastNodeId) && (last == nullptr || asked == nullptr || *last != *asked))
     return refuse(ErrorCode::kInvalidConfig, fmt::format("Only the controller sets {}.", kLastNodeId));
-  if (last != nullptr) next.emplace(kLastNodeId, *last);
+  if (last != nullptr && asked == nullptr) next.set(kLastNodeId, *last);
   return {};
 }
 
@@ -195,24 +195,26 @@ class ConfigAlterer {
       TRIBUTARY_TRY_API(check_min_insync(name, present, next, touched));
       if (name.empty()) records_.append(epochs_after_failback(image_, present, next));
     }
-    for (const auto& [key, value] : next) {
-      const std::string* before = find_value(&present, key);
-      const bool differs = before == nullptr || *before != value;
-      if (differs || (type == ResourceType::kBroker && touched.contains(key)))
-        add_record(type, name, key, value);
+    SettingNames changed = type == ResourceType::kBroker ? touched : SettingNames();
+    ConfigMap::for_each_change(&present, &next,
+                               [&](const std::string& key, auto&&...) { changed.insert(key); });
+    for (const std::string_view key : changed) {
+      if (next.contains(key)) add_record(type, name, key, next.at(key));
     }
-    for (const auto& [key, value] : present) {
-      if (!next.contains(key)) add_record(type, name, key, std::nullopt);
+    for (const std::string_view key : changed) {
+      if (present.contains(key) && !next.contains(key)) add_record(type, name, key, std::nullopt);
     }
     return {};
   }
 
   ConfigMap present(ResourceType type, std::string_view name) const {
     const ConfigMap* stored = image_.find_config(type, name);
-    ConfigMap configs = stored ? *stored : ConfigMap{};
-    for (auto& [key, value] : configs) {
-      const auto* setting = type == ResourceType::kTopic ? config::find_topic_setting(key) : nullptr;
-      if (setting != nullptr) value = config::normal_form(*setting, value);
+    if (stored == nullptr) return {};
+    ConfigMap configs = *stored;
+    if (type != ResourceType::kTopic) return configs;
+    for (const auto& [key, value] : *stored) {
+      if (const auto* setting = config::find_topic_setting(key))
+        configs.set(key, config::normal_form(*setting, value));
     }
     return configs;
   }
@@ -267,13 +269,12 @@ class ConfigAlterer {
 
   Checked<void> apply(ResourceType type, Operation operation, std::string_view key, std::string_view value,
                       ConfigMap& configs) const {
-    const std::string name(key);
     if (operation == Operation::kDelete) {
-      configs.erase(name);
+      configs.erase(key);
       return {};
     }
     if (operation == Operation::kSet) {
-      configs[name] = value;
+      configs.set(key, value);
       return {};
     }
     const Schema schema = schema_of(type, key);
@@ -281,9 +282,8 @@ class ConfigAlterer {
       return refuse(ErrorCode::kInvalidConfig,
                     fmt::format("Can't {} to key {} because its type is not LIST.", name_of(operation), key));
     }
-    const auto found = configs.find(key);
-    configs[name] =
-        changed_list(found == configs.end() ? schema.default_value : found->second, operation, value);
+    configs.set(
+        key, changed_list(configs.contains(key) ? configs.at(key) : schema.default_value, operation, value));
     return {};
   }
 
@@ -355,13 +355,14 @@ Checked<void> alter(ConfigAlterer& alterer, const wire::AlterConfigsRequest::Alt
   ConfigMap next;
   SettingNames touched;
   for (const auto& config : resource.configs) {
-    next.insert_or_assign(std::string(config.name), std::string(*config.value));
+    next.set(config.name, *config.value);
     touched.insert(config.name);
   }
   // This request removes the settings that it does not name. A tool that knows of no protection must not end
   // it.
   const ConfigMap present = alterer.present(type, resource.resource_name);
-  if (const auto own = present.find(kProtectedSetting); own != present.end()) next.insert(*own);
+  if (present.contains(kProtectedSetting) && !next.contains(kProtectedSetting))
+    next.set(kProtectedSetting, present.at(kProtectedSetting));
   return alterer.change(type, resource.resource_name, present, std::move(next), touched,
                         resource.unknown_tags);
 }

@@ -33,12 +33,13 @@ Checked<void> check_size(std::string_view value) {
 template <typename Normalize>
 Checked<void> normalize_touched(ConfigMap& configs, const SettingNames& touched, ErrorCode refusal,
                                 Normalize normalize) {
-  for (auto& [name, value] : configs) {
-    if (!touched.contains(name)) continue;
-    TRIBUTARY_TRY_API(check_size(value));
-    auto normal = normalize(name, value);
+  for (const std::string_view name : touched) {
+    const std::string* value = configs.value_of(name);
+    if (value == nullptr) continue;
+    TRIBUTARY_TRY_API(check_size(*value));
+    auto normal = normalize(name, *value);
     if (!normal) return refuse(refusal, std::move(normal.error().message));
-    value = *std::move(normal);
+    configs.set(name, *normal);
   }
   return {};
 }
@@ -212,7 +213,7 @@ Checked<void> check_client_metrics(const ConfigMap& configs) {
       return refuse(ErrorCode::kInvalidRequest,
                     fmt::format("Unknown client metrics configuration: {}", name));
   }
-  const auto subscription = telemetry::Subscription::parse(configs);
+  const auto subscription = telemetry::Subscription::parse({configs.begin(), configs.end()});
   if (!subscription) return refuse(ErrorCode::kInvalidConfig, subscription.error().message);
   const int32_t ms = subscription->interval_ms;
   if (ms >= telemetry::kLeastIntervalMs && ms <= telemetry::kMostIntervalMs) return {};

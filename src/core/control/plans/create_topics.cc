@@ -106,8 +106,9 @@ class TopicCreator {
     auto partitions = topic.assignments.empty() ? placed_partitions(topic) : assigned_partitions(topic);
     TRIBUTARY_TRY_API(partitions);
     TRIBUTARY_TRY_API(new_partitions_.add(topic.name, partitions->size()));
-    if (std::ssize(partitions->front().replicas) >= kSafeReplicas && lacks_min_insync())
-      configs_.try_emplace(std::string(kMinInsyncReplicas), std::to_string(kSafeMinInsync));
+    if (std::ssize(partitions->front().replicas) >= kSafeReplicas && lacks_min_insync() &&
+        !configs_.contains(kMinInsyncReplicas))
+      configs_.set(kMinInsyncReplicas, std::to_string(kSafeMinInsync));
     const Uuid id = Uuid::generate(context_.random);
     result.topic_id = id;
     result.num_partitions = static_cast<int32_t>(partitions->size());
@@ -153,11 +154,11 @@ class TopicCreator {
   Checked<void> check_configs(const CreatableTopic& topic) {
     std::string nulls;
     SettingNames names;
-    configs_.clear();
+    configs_ = {};
     for (const auto& config : topic.configs) {
       names.insert(config.name);
       if (!config.value) nulls.append(nulls.empty() ? "" : ",").append(config.name);
-      if (config.value) configs_.insert_or_assign(std::string(config.name), std::string(*config.value));
+      if (config.value) configs_.set(config.name, *config.value);
     }
     if (!nulls.empty()) {
       return refuse(ErrorCode::kInvalidConfig, "Null value not supported for topic configs: " + nulls);

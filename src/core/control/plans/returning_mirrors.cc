@@ -1,6 +1,5 @@
 #include "plans/returning_mirrors.h"
 
-#include "image/config_view.h"
 #include "image/record_versions.h"
 #include "tributary/base/json.h"
 #include "tributary/control/metadata_version.h"
@@ -32,14 +31,14 @@ void raise_epochs(const TopicImage& topic, int16_t version, RecordList& records)
 
 RecordList epochs_after_failback(const Image& image, const ConfigMap& present, const ConfigMap& next) {
   RecordList records;
-  for (auto at = present.lower_bound(kMirrorSetting);
-       at != present.end() && at->first.starts_with(kMirrorSetting); ++at) {
-    const std::string* after = find_value(&next, at->first);
-    if (after != nullptr && (*after == at->second || is_returning(*after))) continue;
-    const TopicPtr topic = image.find_topic(std::string_view(at->first).substr(kMirrorSetting.size()));
-    if (topic && is_returning(at->second))
-      raise_epochs(*topic, record_versions(metadata_version(image)).partition, records);
-  }
+  ConfigMap::for_each_change(
+      &present, &next, [&](std::string_view name, const std::string* was, const std::string* is) {
+        if (!name.starts_with(kMirrorSetting) || was == nullptr || (is != nullptr && is_returning(*is)))
+          return;
+        const TopicPtr topic = image.find_topic(name.substr(kMirrorSetting.size()));
+        if (topic && is_returning(*was))
+          raise_epochs(*topic, record_versions(metadata_version(image)).partition, records);
+      });
   return records;
 }
 

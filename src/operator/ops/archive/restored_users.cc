@@ -215,7 +215,7 @@ Items items_of_type(const Json& items, std::string_view type) {
 declared::Marks archived_marks(const Json& items) {
   control::ConfigMap state;
   for (const Json& item : items_of_type(items, "state"))
-    state.emplace(text_in(item, "name"), text_in(item, "value"));
+    state.set(text_in(item, "name"), text_in(item, "value"));
   return declared::read_marks(state);
 }
 

@@ -267,7 +267,7 @@ Json to_json(const LinkChanges& changes) {
 }
 
 Result<LinkChanges> link_create(Session& session, const LinkDefineOptions& options) {
-  TRIBUTARY_ASSIGN(const auto links, read_links(session));
+  TRIBUTARY_ASSIGN(const auto links, read_links(session, nullptr, options.name));
   if (is_defined(links, options.name))
     return fail(Errc::kExists,
                 fmt::format("link {} already exists; change it with 'link alter'", options.name));

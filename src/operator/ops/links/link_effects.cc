@@ -97,7 +97,7 @@ Result<ShortenedMirrors> find_shortened_mirrors(Session& session, const link::Li
 Result<std::vector<std::string>> find_mirrors_leaving_archive(Session& session,
                                                               const link::LinkDefinition& wanted) {
   std::vector<std::string> topics;
-  TRIBUTARY_ASSIGN(const auto links, read_links(session));
+  TRIBUTARY_ASSIGN(const auto links, read_links(session, nullptr, wanted.name));
   const auto link = std::ranges::find(links, wanted.name, &LinkStatus::name);
   if (link == links.end()) return topics;
   const auto present = link::parse_link(link->name, json_text(link->definition));

@@ -206,11 +206,15 @@ bool goes_on_without_broker(const Error& error, std::optional<Error>* unreached)
   return true;
 }
 
-Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error>* unreached) {
+Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error>* unreached,
+                                           const std::string& only) {
+  // A broker answers the first key that it knows.
+  std::vector keys{std::string(reports::kLinks)};
+  if (!only.empty()) keys.insert(keys.begin(), std::string(reports::kOneLink) + only);
   TRIBUTARY_ASSIGN(const Metadata metadata, session.cluster().metadata(std::vector<std::string>{}));
   std::vector<BrokerLinks> told;
   for (const ConfigResource& broker : resources_of_brokers(metadata)) {
-    const auto lists = describe_configs(session, {broker}, {std::string(reports::kLinks)});
+    const auto lists = describe_configs(session, {broker}, keys);
     if (!lists && goes_on_without_broker(lists.error(), unreached)) continue;
     if (!lists) return tl::unexpected(lists.error());
     // A long report takes several entries. Brokers other than Tributary have no entry and no links.
@@ -219,6 +223,7 @@ Result<std::vector<LinkStatus>> read_links(Session& session, std::optional<Error
     }
   }
   TRIBUTARY_ASSIGN(auto links, merge_links(told));
+  std::erase_if(links, [&](const LinkStatus& link) { return !only.empty() && link.name != only; });
   for (LinkStatus& link : links) {
     link.is_replay = reads_own_cluster(link, metadata.cluster_id);
     link.is_partial = unreached != nullptr && unreached->has_value();
@@ -260,7 +265,10 @@ std::vector<ConfigChange> changes_of(const link::SettingsStep& step, const contr
 }
 
 Result<LinkStatus> find_link(Session& session, const std::string& name, std::optional<Error>* unreached) {
-  TRIBUTARY_ASSIGN(auto links, read_links(session, unreached));
+  TRIBUTARY_ASSIGN(auto links, read_links(session, unreached, name));
+  if (links.empty() && (unreached == nullptr || !*unreached)) {
+    TRIBUTARY_ASSIGN(links, read_links(session, unreached));
+  }
   std::vector<std::string> names;
   names.reserve(links.size());
   for (LinkStatus& link : links) {

@@ -78,7 +78,7 @@ Result<control::ConfigMap> read_broker_defaults(Session& session) {
   TRIBUTARY_ASSIGN(const auto described,
                    describe_configs(session, {{ConfigResource::Type::kBroker, ""}}, {}));
   control::ConfigMap defaults;
-  for (const ConfigEntry& entry : described.front()) defaults[entry.name] = entry.value.value_or("");
+  for (const ConfigEntry& entry : described.front()) defaults.set(entry.name, entry.value.value_or(""));
   return defaults;
 }
 

@@ -117,7 +117,7 @@ std::set<std::string> find_protected(Session& session, const Metadata& topics) {
   for (size_t i = 0; lists && i < lists->size(); ++i) {
     control::ConfigMap own;
     for (const ConfigEntry& entry : (*lists)[i])
-      if (!entry.is_default()) own[entry.name] = entry.value.value_or("");
+      if (!entry.is_default()) own.set(entry.name, entry.value.value_or(""));
     if (control::is_protected(resources[i].name, &own)) names.insert(resources[i].name);
   }
   return names;

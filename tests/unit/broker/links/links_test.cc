@@ -477,6 +477,16 @@ TEST_P(LinksTest, StatusAskedForTwice_IsToldOnce) {
   EXPECT_NE(reply->results[0].configs[0].value.value_or("").find("\"edge\""), std::string::npos);
 }
 
+TEST_P(LinksTest, ReportOnOneLink_LeavesOutTheOthers) {
+  link("");
+  set("tributary.link.other", R"({"bootstrap": "127.0.0.1:1", "paused": true, "flows": [{"topics": "x"}]})");
+  const auto told = [&](const std::string& name) { return value_in(here_, "tributary.links/" + name, "1"); };
+  ASSERT_TRUE(eventually([&] { return told("edge").contains("\"mirroring\"") && !told("other").empty(); }));
+  EXPECT_THAT(told("other"), testing::HasSubstr("\"name\":\"other\""));
+  EXPECT_THAT(told("other"), testing::Not(testing::HasSubstr("events")));
+  EXPECT_EQ(told("absent"), "");
+}
+
 // It goes to a lane of its own and back.
 TEST_P(LinksTest, FarBehind_IsCaughtUpAndGoesOn) {
   constexpr int kBatches = 60;
