@@ -74,7 +74,8 @@ Result<LinkStatus> find_link_with_trims(Session& session, const std::string& nam
   for (;;) {
     const auto waited = std::chrono::steady_clock::now() - begin;
     TRIBUTARY_ASSIGN(LinkStatus link, find_link(session, name));
-    bool has_all = true;
+    // A broker that has just started has no offers, because it has not heard from the source yet.
+    bool has_all = !link.returns.empty() || link.has_source || !doubt_about(link).empty();
     for (LinkReturn& offer : link.returns) {
       if (offer.trimmed_age_ms && std::chrono::milliseconds(*offer.trimmed_age_ms) > waited)
         offer.trimmed_age_ms.reset();

@@ -295,6 +295,11 @@ SourceTopics sources_of(const LinkStatus& link, const LinkChanges& changes) {
 
 Result<std::optional<LinkChanges>> link_promote(Session& session, const LinkTopicsOptions& options) {
   TRIBUTARY_ASSIGN(const LinkStatus link, find_link(session, options.name));
+  if (link.state == "deleted")
+    return fail(
+        Errc::kNotFound,
+        fmt::format("link {} is deleted, so its mirrors cannot catch up; 'link failover' makes them writable",
+                    link.name));
   if (link.state != "running" && link.state != "degraded")
     session.report.warn(fmt::format("link {} is {}; promotion waits for the source, 'link failover' does not",
                                     link.name, link.state));

@@ -35,11 +35,11 @@ std::vector<std::string> all_names(Cluster& cluster) {
   return names;
 }
 
-void report_unknown(Session& session, const TopicInfo& topic) {
+void report_unknown(Session& session, const TopicInfo& topic, const std::vector<std::string>& names) {
   std::string message = "the topic does not exist";
   if (topic.error != wire::ErrorCode::kUnknownTopicOrPartition)
     return session.report.failure(topic.name, topic.error);
-  if (const auto other = nearest(topic.name, all_names(session.cluster()))) {
+  if (const auto other = nearest(topic.name, names)) {
     message += fmt::format("; did you mean '{}'?", *other);
   }
   session.report.failure(topic.name, topic.error, message);
@@ -132,11 +132,19 @@ Status ask_leaders(Cluster& cluster, const Metadata& topics, wire::ListOffsetsRe
 Result<Metadata> find_topics(Session& session, const std::vector<std::string>& names, bool regex) {
   if (regex) return matching_topics(session, names);
   const std::set<std::string> once(names.begin(), names.end());
-  TRIBUTARY_ASSIGN(Metadata found,
-                   session.cluster().metadata(std::vector<std::string>(once.begin(), once.end())));
+  const auto ask = [&] {
+    return session.cluster().metadata(std::vector<std::string>(once.begin(), once.end()));
+  };
+  TRIBUTARY_ASSIGN(Metadata found, ask());
+  std::vector<std::string> all;
+  if (std::ranges::contains(found.topics, wire::ErrorCode::kUnknownTopicOrPartition, &TopicInfo::error)) {
+    all = all_names(session.cluster());
+    // The broker may have learned of a new topic meanwhile.
+    TRIBUTARY_ASSIGN(found, ask());
+  }
   std::erase_if(found.topics, [&](const TopicInfo& topic) {
     if (topic.error == wire::ErrorCode::kNone) return false;
-    report_unknown(session, topic);
+    report_unknown(session, topic, all);
     return true;
   });
   return found;

@@ -52,6 +52,30 @@ void saves_the_tail_with_its_origin(Site& site) {
   EXPECT(eu.read("orders").size() == 14);
 }
 
+void waits_for_the_first_answer_of_the_source(Site& site) {
+  Platform platform(site);
+  fail_over_orders(platform);
+  site.pause(Platform::nodes("central"));
+  platform.deploy_unhealthy("eu");
+  const Operator eu = platform.at("eu");
+  EVENTUALLY(eu.attempt("link describe central"));
+  os::Process& command = eu.begin("link failback central");
+  os::sleep(kSecond);
+  EXPECT(command.runs());
+  site.resume(Platform::nodes("central"));
+  EXPECT(says(outcome_of(command), 0));
+}
+
+void deleted_link_promotes_nothing(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator centre = platform.at("central");
+  EVENTUALLY(centre.attempt("topic describe eu.orders"));
+  centre.tool("link delete eu");
+  EVENTUALLY(says(centre.attempt("link promote eu --dry-run"), 1, {"is deleted", "link failover"}));
+  centre.tool("link failover eu");
+}
+
 void saves_the_records_of_a_running_producer(Site& site) {
   Platform platform(site);
   fail_over_orders(platform);
@@ -571,6 +595,8 @@ const Subject kSubject("failbacks", {SCENARIO(saves_the_tail_with_its_origin),
                                      SCENARIO(hand_over_saves_and_loses_nothing),
                                      SCENARIO(cancelled_hand_over_opens_the_giver),
                                      SCENARIO(groups_follow_unless_they_have_committed_here),
+                                     SCENARIO(waits_for_the_first_answer_of_the_source),
+                                     SCENARIO(deleted_link_promotes_nothing),
                                      SCENARIO(failed_partition_makes_health_fail)});
 
 }  // namespace
