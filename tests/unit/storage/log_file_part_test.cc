@@ -22,9 +22,9 @@ std::vector<uint8_t> content(const ReadPlan::FilePart& part) {
 
 class LogFilePartTest : public testing::Test {
  protected:
-  LogFilePartTest() {
+  explicit LogFilePartTest(int64_t segment_bytes = 300'000) {
     LogConfig config;
-    config.segment_bytes = 300'000;
+    config.segment_bytes = segment_bytes;
     LogOptions options = options_for(fs_, config);
     options.probe = &probe_;
     log_ = open_log(std::move(options));
@@ -130,6 +130,28 @@ TEST_F(LogFilePartTest, NotCached_IsCheckedWhenItIsRead) {
   EXPECT_EQ(base_offsets(content(**got)), (std::vector<Offset>{0, 1, 2, 3, 4}));
   EXPECT_EQ(part({5, 1 << 20, Isolation::kHighWatermark, true}, 10).error().code, Errc::kCorruption);
   EXPECT_EQ(probe_.corrupt_batches.value(), 1u);
+}
+
+class LargeSegmentTest : public LogFilePartTest {
+ protected:
+  static constexpr int kBatches = 2500;  // more than the kernel reads ahead
+
+  LargeSegmentTest() : LogFilePartTest(100 << 20) { fill(kBatches); }
+  auto from(Offset offset, ReadMode mode) {
+    return part({offset, 10 * (kLarge + 100), Isolation::kHighWatermark, true}, kBatches, mode);
+  }
+  void evict() { fs_.evict("/logs/t-0/00000000000000000000.log"); }
+};
+
+TEST_F(LargeSegmentTest, MissAfterAWholePass_IsNoReasonToCheckTheRestAgain) {
+  evict();
+  for (Offset next = 0; next < kBatches - 10;)
+    next = from(next, ReadMode::kBlocking).value()->outcome.next_offset;
+  ASSERT_TRUE(from(kBatches - 10, ReadMode::kBlocking));
+  evict();
+  ASSERT_TRUE(from(0, ReadMode::kBlocking));
+  EXPECT_FALSE(from(100, ReadMode::kCached));
+  EXPECT_TRUE(from(2000, ReadMode::kCached));
 }
 
 // The memory file system has the whole file in its cache after one read.

@@ -40,8 +40,8 @@ void note_checked(const File& file, uint64_t from, uint64_t until, uint64_t ahea
     after = before;
     if (from <= after.from && after.from < until) after.from = narrow(until);
     if (ahead == until) continue;
-    if (after.from >= after.until || until < after.from) after.from = narrow(until);
-    after.until = std::max(after.until, narrow(ahead));
+    if (after.from >= after.until) after = {narrow(until), narrow(until)};
+    after = {std::min(after.from, narrow(until)), std::max(after.until, narrow(ahead))};
   } while (!file.unchecked.compare_exchange_weak(before, after, std::memory_order_relaxed));
 }
 
