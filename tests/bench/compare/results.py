@@ -18,16 +18,16 @@ def append(path: pathlib.Path, entry: dict) -> None:
         file.write(json.dumps(entry) + "\n")
 
 
-def has_settled(entry: dict, most_compiling: float = COMPILING) -> bool:
-    return entry.get("compiling", 0) < most_compiling
+def has_settled(entry: dict) -> bool:
+    return entry.get("compiling", 0) < COMPILING
 
 
-def load(path: pathlib.Path, quick: bool, most_compiling: float = COMPILING) -> list[dict]:
+def load(path: pathlib.Path, quick: bool) -> list[dict]:
     """Leaves out the turns in which a JVM was still compiling, because it would do better later."""
     if not path.exists():
         return []
     entries = map(json.loads, path.read_text().splitlines())
-    return [entry for entry in entries if entry["quick"] == quick and (quick or has_settled(entry, most_compiling))]
+    return [entry for entry in entries if entry["quick"] == quick and (quick or has_settled(entry))]
 
 
 def is_quiet(pair: Pair) -> bool:
