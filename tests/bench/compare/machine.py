@@ -15,8 +15,8 @@ def cpu_seconds(pid):
 
 
 def await_end(pid):
-    with contextlib.suppress(ProcessLookupError):  # it is gone already
-        process = os.pidfd_open(pid)
+    process = ctypes.CDLL(None).pidfd_open(pid, 0)  # portable builds of Python lack os.pidfd_open
+    if process >= 0:  # otherwise it is gone already
         select.select([process], [], [])
         os.close(process)
 
