@@ -77,8 +77,7 @@ class PosixFileSystem final : public FileSystem {
  public:
   Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override {
     TRIBUTARY_ASSIGN(const int descriptor, open_descriptor(path, open_flags(mode)));
-    // This doubles how far the kernel reads ahead, so that the disk works while a fetch is being sent.
-    if (path.ends_with(".log")) ::posix_fadvise(descriptor, 0, 0, POSIX_FADV_SEQUENTIAL);
+    // Not POSIX_FADV_SEQUENTIAL: with twice the read-ahead, live records wait several times as long.
     return std::make_unique<PosixFile>(descriptor, path);
   }
 
