@@ -4,6 +4,7 @@
 // A field has a column for each of its types. The first has the field's name, and later ones are called like
 // price__double. A field that begins as a union of several types is a group with a column for each.
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ struct ColumnNames {
   struct Node {
     ValueSchema::Type type;  // without fields and items
     std::vector<Column> columns = {};
+    std::map<std::string, std::string> fields =
+        {};  // with renames: Column::field for each identity of a field
   };
 
   // Fails with kCorruption.
@@ -29,6 +32,9 @@ struct ColumnNames {
   size_t count() const;  // of all columns
 
   std::vector<Node> nodes = {};  // the first is the value itself; records may share one
+  // A field that is renamed keeps its column, which gets the new name. This is for readers that know columns
+  // by their IDs. It is not stored.
+  bool follows_renames = false;
 };
 
 }  // namespace tributary::formats

@@ -27,7 +27,8 @@ class MergedColumns {
   // Returns these columns with room for another source. Sources are numbered from 0. Fails with kUnsupported
   // if a type has two meanings, such as milliseconds and microseconds, or if there are too many types.
   Result<MergedColumns> with(std::shared_ptr<const ValueSchema> source) const;
-  // The same with stable columns. It adds those that `names` lacks, also if it then fails.
+  // The same with stable columns. It adds those that `names` lacks, also if it then fails. If it has
+  // renamed one, only all_of() has the new name.
   Result<MergedColumns> with(std::shared_ptr<const ValueSchema> source, ColumnNames& names) const;
   // Has no source.
   static MergedColumns all_of(const ColumnNames& names);

@@ -18,6 +18,9 @@ inline constexpr std::string_view kRowTypes[] = {kRowName, kHeaderName};
 // Returns what the column `timestamp` has: the nearest time within the years 1 to 9999.
 TimestampMs row_time(TimestampMs of_record);
 
+// Appends the column `headers`.
+void put_headers(std::vector<uint8_t>& out, const wire::RecordView& record);
+
 // Returns the rows' Avro schema. `values` says what the values are; null: bytes.
 std::string row_schema(const ValueSchema* values, bool has_key_json);
 ValueSchema row_types(const ValueSchema* values, bool has_key_json);  // the same, without the text

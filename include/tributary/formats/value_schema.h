@@ -24,6 +24,8 @@ struct ValueSchema {
     std::optional<std::vector<uint8_t>> missing = {};  // what is written if an object does not have the field
     bool is_lenient = false;                           // a value that does not fit counts as missing
     std::string column = {};                           // its name in the files, if that is another one
+    // What identifies it in other versions of the schema, the strongest first. Empty: only its name.
+    std::vector<std::string> identities = {};
   };
   enum class Kind : uint8_t {
     kNull,

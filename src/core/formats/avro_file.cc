@@ -32,13 +32,26 @@ void put_checksum(ByteView rows, std::vector<uint8_t>& out) {
 
 }  // namespace
 
-AvroFile::AvroFile(std::string_view schema, BlockCompressor& compressor, const AvroMarker& marker)
+AvroMarker marker_of(std::string_view name) {
+  AvroMarker marker;
+  const auto* text = as_bytes(name).data();
+  store_be(marker.data(), crc64_ecma_refl(0, text, name.size()));
+  store_be(marker.data() + 8, crc64_jones_refl(0, text, name.size()));
+  return marker;
+}
+
+AvroFile::AvroFile(std::string_view schema, BlockCompressor& compressor, const AvroMarker& marker,
+                   const AvroHead& more)
     : compressor_(compressor), marker_(marker), content_{'O', 'b', 'j', 1} {
-  put_long(content_, 2);
+  put_long(content_, 2 + std::ssize(more));
   put_bytes(content_, as_bytes("avro.codec"));
   put_bytes(content_, as_bytes(codec_name(compressor.codec())));
   put_bytes(content_, as_bytes("avro.schema"));
   put_bytes(content_, as_bytes(schema));
+  for (const auto& [name, value] : more) {
+    put_bytes(content_, as_bytes(name));
+    put_bytes(content_, as_bytes(value));
+  }
   put_long(content_, 0);
   content_.insert(content_.end(), marker_.begin(), marker_.end());
 }

@@ -11,17 +11,20 @@
 #include <vector>
 
 #include "block_compressor.h"
+#include "tributary/formats/avro_container.h"
 #include "tributary/formats/row_file.h"
 
 namespace tributary::formats {
 
 // Readers that begin in the middle of a file search for the marker, which should not occur in the data.
 using AvroMarker = std::array<uint8_t, 16>;
+AvroMarker marker_of(std::string_view name);
 
 class AvroFile final : public RowFile {
  public:
   // The compressor can be that of many files, and must outlive them.
-  AvroFile(std::string_view schema, BlockCompressor& compressor, const AvroMarker& marker);
+  AvroFile(std::string_view schema, BlockCompressor& compressor, const AvroMarker& marker,
+           const AvroHead& more = {});
 
   void add_row(ByteView row) override;
   size_t size() const override { return content_.size() + rows_.size(); }

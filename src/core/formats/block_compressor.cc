@@ -4,7 +4,6 @@
 #include <snappy-c.h>
 
 #include "tributary/base/assert.h"
-#include "tributary/wire/compression.h"
 
 namespace tributary::formats {
 
@@ -13,7 +12,8 @@ struct Deflater {
   std::array<uint8_t, ISAL_DEF_LVL3_DEFAULT> work;
 };
 
-BlockCompressor::BlockCompressor(AvroCodec codec, DeflateForm form) : codec_(codec), form_(form) {}
+BlockCompressor::BlockCompressor(AvroCodec codec, DeflateForm form, int zstd_level)
+    : codec_(codec), form_(form), zstd_level_(zstd_level) {}
 BlockCompressor::~BlockCompressor() = default;
 
 ByteView BlockCompressor::compress(ByteView block) {
@@ -26,7 +26,7 @@ ByteView BlockCompressor::compress(ByteView block) {
       return compress_snappy(block);
     case AvroCodec::kZstandard:
       out_.clear();
-      TRIBUTARY_ASSERT(wire::compress(wire::Codec::kZstd, block, out_));
+      TRIBUTARY_ASSERT(wire::compress(wire::Codec::kZstd, block, out_, zstd_level_));
   }
   return out_;
 }

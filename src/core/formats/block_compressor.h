@@ -6,6 +6,7 @@
 #include "tributary/base/bytes.h"
 #include "tributary/base/large_buffer.h"
 #include "tributary/formats/avro_codec.h"
+#include "tributary/wire/compression.h"
 
 namespace tributary::formats {
 
@@ -15,7 +16,7 @@ struct Deflater;
 
 class BlockCompressor {
  public:
-  BlockCompressor(AvroCodec codec, DeflateForm form);
+  BlockCompressor(AvroCodec codec, DeflateForm form, int zstd_level = wire::kDefaultLevel);
   ~BlockCompressor();
 
   AvroCodec codec() const { return codec_; }
@@ -30,6 +31,7 @@ class BlockCompressor {
 
   AvroCodec codec_;
   DeflateForm form_;
+  int zstd_level_;
   std::vector<uint8_t> out_;
   std::unique_ptr<Deflater> deflater_;
 };

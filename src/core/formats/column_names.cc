@@ -27,6 +27,9 @@ std::optional<ColumnNames::Node> read_stored_node(const nlohmann::json& json, si
       !set_logical_type(text_member(json, "logicalType"), stored_number(json, "precision"),
                         stored_number(json, "scale"), node.type))
     return std::nullopt;
+  if (const auto fields = json.find("fields"); fields != json.end() && fields->is_object()) {
+    for (const auto& entry : fields->items()) node.fields[entry.key()] = text_member(*fields, entry.key());
+  }
   if (!json.contains("columns")) return node;
   for (const nlohmann::json& one : json["columns"]) {
     const ColumnNames::Column& column = node.columns.emplace_back(
@@ -65,11 +68,12 @@ Result<ColumnNames> ColumnNames::parse(std::string_view json) {
 
 std::string ColumnNames::to_json() const {
   nlohmann::json all = nlohmann::json::array();
-  for (const auto& [type, columns] : nodes) {
+  for (const auto& [type, columns, fields] : nodes) {
     nlohmann::json& node = all.emplace_back(nlohmann::json{{"type", name_of(type.kind)}});
     if (!type.name.empty()) node["name"] = type.name;
     if (type.logical != ValueSchema::Logical::kNone) node["logicalType"] = logical_name(type);
     if (type.precision > 0) node.update({{"precision", type.precision}, {"scale", type.scale}});
+    if (!fields.empty()) node["fields"] = fields;
     for (const Column& one : columns)
       node["columns"].push_back(
           {{"field", one.field}, {"label", one.label}, {"name", one.name}, {"node", one.node}});

@@ -7,6 +7,7 @@
 
 #include "logical_types.h"
 #include "merged_graph.h"
+#include "renamed_fields.h"
 #include "tributary/base/text.h"
 
 namespace tributary::formats {
@@ -150,6 +151,18 @@ class ColumnFinder {
       index.reserved.insert(field);
   }
 
+  // Gives the field's first column this name, unless another column has it.
+  void rename(uint32_t node, const std::string& field, std::string_view wanted) {
+    std::vector<ColumnNames::Column>& columns = names_.nodes[node].columns;
+    const auto column = std::ranges::find(columns, field, &ColumnNames::Column::field);
+    if (column == columns.end()) return;
+    std::set<std::string>& taken = index_of(node).taken;
+    const std::string name = cleaned_name(wanted);
+    taken.erase(to_lower(column->name));
+    if (!taken.contains(to_lower(name))) column->name = name;
+    taken.insert(to_lower(column->name));
+  }
+
  private:
   struct Index {
     std::map<std::string, std::map<std::string, size_t, std::less<>>> by_field;  // and by label
@@ -278,6 +291,8 @@ class StableMerge {
       return fail(Errc::kUnsupported, "it is a record without fields");
     if (names_.nodes.empty()) new_node(source_.root);
     TRIBUTARY_TRY(merge(source_.root, 0));
+    for (int round = 0; round < 2; ++round)  // one field may take the former name of another
+      for (const auto& [node, field, name] : renames_) finder_.rename(node, field, name);
     return std::move(moves_);
   }
 
@@ -318,9 +333,12 @@ class StableMerge {
   }
 
   Status merge_fields(uint32_t node, MergedGraph::Move& move) {
-    for (const ValueSchema::Field& field : move.from->fields) finder_.reserve(node, field.name);
-    for (const ValueSchema::Field& field : move.from->fields) {
-      TRIBUTARY_ASSIGN(move.routes.emplace_back(), route(node, field.name, field.use));
+    const std::vector<ValueSchema::Field>& fields = move.from->fields;
+    const std::vector<KnownField> known = recognize_fields(names_, node, fields);
+    for (const KnownField& one : known) finder_.reserve(node, one.field);
+    for (size_t i = 0; i < fields.size(); ++i) {
+      TRIBUTARY_ASSIGN(move.routes.emplace_back(), route(node, known[i].field, fields[i].use));
+      if (known[i].is_renamed) renames_.push_back({node, known[i].field, fields[i].name});
       std::set<size_t> places;
       for (const MergedGraph::Route::Way& way : move.routes.back().ways)
         if (way.branch) places.insert(way.place);
@@ -363,6 +381,7 @@ class StableMerge {
   std::vector<MergedGraph::Move> moves_;
   std::map<uint32_t, uint32_t> copies_;                    // the nodes that were made for records
   std::map<std::pair<uint32_t, uint32_t>, size_t> pairs_;  // the moves of types into nodes
+  std::vector<std::tuple<uint32_t, std::string, std::string>> renames_;  // node, field and new name
   size_t parts_, depth_ = 0;
 };
 

@@ -1,8 +1,8 @@
 #include <simdjson.h>
 
 #include "byte_buffer.h"
-#include "checked_input.h"
 #include "merged_graph.h"
+#include "tributary/formats/checked_input.h"
 #include "tributary/formats/logical_values.h"
 
 namespace tributary::formats {

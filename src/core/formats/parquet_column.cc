@@ -50,6 +50,7 @@ void ParquetColumn::put_boolean(ParquetLevels levels, bool value) {
 
 void ParquetColumn::put_number(ParquetLevels levels, int64_t value) {
   begin_value(levels);
+  value *= column_.factor;
   if (column_.type == ParquetSchema::Type::kInt32) {
     plain_.append_number(static_cast<int32_t>(value));
   } else {

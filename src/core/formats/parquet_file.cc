@@ -48,12 +48,26 @@ void ParquetFile::end_group() {
     ParquetColumn last = std::move(column);  // so its memory is free before the next one is written
     chunks.push_back(std::move(last).finish(content_));
   }
-  put_row_group(schema_, compressor_.codec(), chunks, rows_, groups_.metadata);
-  ++groups_.count;
-  groups_.rows += rows_;
+  describe_group(chunks, rows_);
   columns_.clear();
   rows_ = 0;
   row_bytes_ = new_bytes_ = group_size_ = 0;
+}
+
+void ParquetFile::copy_group(const StoredGroup& group) {
+  if (rows_ > 0) end_group();
+  std::vector<ParquetChunk> chunks;
+  for (const StoredChunk& stored : group.chunks) {
+    chunks.emplace_back(stored.chunk).offset = content_.size();
+    content_.insert(content_.end(), stored.pages.begin(), stored.pages.end());
+  }
+  describe_group(chunks, group.rows);
+}
+
+void ParquetFile::describe_group(const std::vector<ParquetChunk>& chunks, int64_t rows) {
+  put_row_group(schema_, compressor_.codec(), chunks, rows, groups_.metadata);
+  ++groups_.count;
+  groups_.rows += rows;
 }
 
 std::vector<uint8_t> ParquetFile::finish() && {

@@ -6,7 +6,7 @@
 #pragma once
 #include <vector>
 
-#include "parquet_column.h"
+#include "parquet_input.h"
 #include "tributary/formats/row_file.h"
 
 namespace tributary::formats {
@@ -17,6 +17,8 @@ class ParquetFile final : public RowFile {
   ParquetFile(const ParquetSchema& schema, BlockCompressor& compressor);
 
   void add_row(ByteView row) override;
+  // Appends a row group of a file with the same schema and codec, without decoding it.
+  void copy_group(const StoredGroup& group);
   size_t size() const override {
     return content_.size() + groups_.metadata.size() + schema_.elements.size() + group_size_ + new_bytes_;
   }
@@ -26,6 +28,7 @@ class ParquetFile final : public RowFile {
   void begin_group();
   void end_rows();
   void end_group();
+  void describe_group(const std::vector<ParquetChunk>& chunks, int64_t rows);
 
   const ParquetSchema& schema_;
   BlockCompressor& compressor_;

@@ -5,20 +5,6 @@ namespace {
 
 using ThriftType = ThriftStruct::Type;
 
-int32_t codec_number(AvroCodec codec) {
-  switch (codec) {
-    case AvroCodec::kNull:
-      return 0;
-    case AvroCodec::kSnappy:
-      return 1;
-    case AvroCodec::kDeflate:
-      return 2;
-    case AvroCodec::kZstandard:
-      return 6;
-  }
-  return 0;
-}
-
 void put_statistics(ThriftStruct& column, ParquetSchema::Type type, const ParquetChunk& chunk) {
   static_assert(std::endian::native == std::endian::little, "Parquet has numbers in little-endian order");
   const size_t width = type == ParquetSchema::Type::kInt32 ? sizeof(int32_t) : sizeof(int64_t);
@@ -53,7 +39,7 @@ void put_chunk(const ParquetSchema::Column& column, AvroCodec codec, const Parqu
   put_encodings(metadata, chunk.dictionary_size > 0);
   metadata.begin_list(3, ThriftType::kBinary, column.path.size());
   for (const std::string& name : column.path) metadata.put_item(as_bytes(name));
-  metadata.put_int32(4, codec_number(codec));
+  metadata.put_int32(4, parquet_codec_of(codec));
   metadata.put_int64(5, chunk.values);
   metadata.put_int64(6, static_cast<int64_t>(chunk.plain_size));
   metadata.put_int64(7, static_cast<int64_t>(chunk.size));
@@ -63,6 +49,20 @@ void put_chunk(const ParquetSchema::Column& column, AvroCodec codec, const Parqu
 }
 
 }  // namespace
+
+int32_t parquet_codec_of(AvroCodec codec) {
+  switch (codec) {
+    case AvroCodec::kNull:
+      return 0;
+    case AvroCodec::kSnappy:
+      return 1;
+    case AvroCodec::kDeflate:
+      return 2;
+    case AvroCodec::kZstandard:
+      return 6;
+  }
+  return 0;
+}
 
 void put_page_header(const ParquetPage& page, std::vector<uint8_t>& out) {
   ThriftStruct header(out);

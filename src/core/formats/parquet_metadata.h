@@ -31,6 +31,7 @@ struct ParquetChunk {
   int64_t max = INT64_MIN;
 };
 
+int32_t parquet_codec_of(AvroCodec codec);
 void put_page_header(const ParquetPage& page, std::vector<uint8_t>& out);
 void put_row_group(const ParquetSchema& schema, AvroCodec codec, const std::vector<ParquetChunk>& chunks,
                    int64_t rows, std::vector<uint8_t>& out);

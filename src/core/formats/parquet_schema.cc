@@ -42,12 +42,11 @@ Form form_of_decimal(int32_t precision, int32_t scale) {
 std::optional<Form> logical_form_of(const ValueSchema::Type& type) {
   using Logical = ValueSchema::Logical;
   using Type = ParquetSchema::Type;
-  constexpr int32_t kMostPrecision = 38;
   const int unit = type.scale / 3;
   if (type.logical == Logical::kDate) return Form{Type::kInt32, 6, 6};
   if (type.logical == Logical::kTimestamp && unit < 3) return Form{Type::kInt64, 8 + unit, 8, unit};
   if (type.logical == Logical::kLocalTimestamp && unit < 3) return Form{Type::kInt64, -1, 8, unit, false};
-  if (type.logical == Logical::kDecimal && type.precision <= kMostPrecision)
+  if (type.logical == Logical::kDecimal && type.precision <= ParquetSchema::kMostPrecision)
     return form_of_decimal(type.precision, type.scale);
   return std::nullopt;
 }
@@ -87,7 +86,8 @@ Form form_of(const ValueSchema::Type& type) {
 
 class SchemaWalk {
  public:
-  explicit SchemaWalk(ParquetSchema& schema) : schema_(schema), is_open_(schema.rows.types.size()) {
+  SchemaWalk(ParquetSchema& schema, std::span<const int32_t> field_ids)
+      : schema_(schema), ids_(field_ids), is_open_(schema.rows.types.size()) {
     schema.widths.resize(schema.rows.types.size());
   }
 
@@ -116,14 +116,16 @@ class SchemaWalk {
   }
 
   Status add_type(const ValueSchema::Type& type, Repetition repetition) {
-    const Form form = form_of(type);
+    const bool is_rescaled = !ids_.empty() && form_of(type).unit == 1;
+    const Form form = form_of(
+        is_rescaled ? ValueSchema::Type{.kind = type.kind, .logical = type.logical, .scale = 6} : type);
     if (type.kind == ValueSchema::Kind::kUnion) return add_members(type, repetition);
     const bool is_record = type.kind == ValueSchema::Kind::kRecord;
     if (is_record && type.fields.empty()) return refuse("a record without fields");
     put_element(path_.back(), repetition, form, is_record ? type.fields.size() : 1);
     if (is_record) return add_fields(type.fields);
     if (!form.type) return add_items(type);
-    return add_column(*form.type, form.size);
+    return add_column(*form.type, form.size, is_rescaled ? 1000 : 1);
   }
 
   Status add_fields(const std::vector<ValueSchema::Field>& fields) {
@@ -159,12 +161,12 @@ class SchemaWalk {
     return {};
   }
 
-  Status add_column(ParquetSchema::Type type, uint8_t size = 0) {
+  Status add_column(ParquetSchema::Type type, uint8_t size = 0, uint16_t factor = 1) {
     if (schema_.columns.size() == kMostColumns)
       return refuse(fmt::format("more than {} columns", kMostColumns));
     for (const std::string& step : path_) path_bytes_ += sizeof(std::string) + step.size();
     if (path_bytes_ > kMostPathBytes) return refuse("so many columns with such long paths");
-    schema_.columns.push_back({type, path_, repetition_, definition_, size});
+    schema_.columns.push_back({type, path_, repetition_, definition_, size, last_id_, factor});
     return {};
   }
 
@@ -181,6 +183,8 @@ class SchemaWalk {
       element.put_int32(7, form.scale);
       element.put_int32(8, form.precision);
     }
+    if (!ids_.empty() && repetition && repetition != Repetition::kRepeated)
+      element.put_int32(9, last_id_ = ids_[next_id_++]);
     if (form.logical > 0) put_logical_type(element, form);
     ++schema_.element_count;
   }
@@ -204,6 +208,9 @@ class SchemaWalk {
   }
 
   ParquetSchema& schema_;
+  const std::span<const int32_t> ids_;
+  size_t next_id_ = 0;
+  int32_t last_id_ = 0;
   std::vector<bool> is_open_;  // the types that contain the place where the walk is
   std::vector<std::string> path_;
   size_t path_bytes_ = 0;  // of all columns
@@ -213,10 +220,10 @@ class SchemaWalk {
 
 }  // namespace
 
-Result<ParquetSchema> ParquetSchema::make(ValueSchema rows) {
+Result<ParquetSchema> ParquetSchema::make(ValueSchema rows, std::span<const int32_t> field_ids) {
   ParquetSchema schema;
   schema.rows = std::move(rows);
-  TRIBUTARY_TRY(SchemaWalk(schema).add_root());
+  TRIBUTARY_TRY(SchemaWalk(schema, field_ids).add_root());
   return schema;
 }
 

@@ -2,6 +2,7 @@
 // three levels, and logical types have Parquet's counterparts where readers know them.
 #pragma once
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -25,10 +26,15 @@ struct ParquetSchema {
     uint16_t repetition;  // the highest levels
     uint16_t definition;
     uint8_t size = 0;  // of kFixedBytes
+    int32_t id = 0;
+    uint16_t factor = 1;  // the column has a row's number multiplied by this
   };
+  static constexpr int32_t kMostPrecision = 38;
 
   // Returns kUnsupported with the field's name if Parquet has no columns for it.
-  static Result<ParquetSchema> make(ValueSchema rows);
+  // The files of an Iceberg table have `field_ids`, one for each field, element, key and value, parents
+  // first. Their timestamps are in microseconds.
+  static Result<ParquetSchema> make(ValueSchema rows, std::span<const int32_t> field_ids = {});
 
   ValueSchema rows;
   std::vector<uint32_t> widths;  // how many columns each type in `rows` has

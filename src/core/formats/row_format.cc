@@ -1,21 +1,11 @@
 #include "tributary/formats/row_format.h"
 
-#include <isa-l.h>
-
 #include "avro_file.h"
 #include "parquet_file.h"
 #include "tributary/formats/row_writer.h"
 
 namespace tributary::formats {
 namespace {
-
-AvroMarker marker_of(std::string_view name) {
-  AvroMarker marker;
-  const auto* text = as_bytes(name).data();
-  store_be(marker.data(), crc64_ecma_refl(0, text, name.size()));
-  store_be(marker.data() + 8, crc64_jones_refl(0, text, name.size()));
-  return marker;
-}
 
 class AvroFormat final : public RowFormat {
  public:

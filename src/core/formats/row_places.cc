@@ -1,18 +1,12 @@
 #include "tributary/formats/row_places.h"
 
-#include <isa-l.h>
-
-#include <memory>
-
-#include "row_places_input.h"
-#include "tributary/formats/value_schema.h"
-#include "tributary/wire/compression.h"
+#include "parquet_input.h"
+#include "tributary/formats/avro_container.h"
 
 namespace tributary::formats {
 namespace {
 
 constexpr std::array<std::string_view, 4> kPlaceFields = {"topic", "partition", "offset", "timestamp"};
-constexpr size_t kSyncMarkerSize = 16;
 
 // Avro tells where a row ends only by its schema.
 class AvroSkipper {
@@ -83,42 +77,6 @@ class AvroSkipper {
   size_t steps_left_;
 };
 
-Status inflate_raw(ByteView block, std::vector<uint8_t>& out, size_t limit) {
-  constexpr size_t kStep = 128 << 10;
-  const auto state = std::make_unique<inflate_state>();
-  isal_inflate_init(state.get());
-  state->next_in = mutable_bytes(block).data();  // the library only reads them
-  state->avail_in = static_cast<uint32_t>(block.size());
-  for (out.clear(); state->block_state != ISAL_BLOCK_FINISH; out.resize(out.size() - state->avail_out)) {
-    if (out.size() > limit) return fail(Errc::kTooLarge, "a block is too large");
-    out.resize(out.size() + kStep);
-    state->next_out = &out[out.size() - kStep];
-    state->avail_out = kStep;
-    const bool is_good = isal_inflate(state.get()) == ISAL_DECOMP_OK;
-    if (!is_good || (state->avail_out > 0 && state->block_state != ISAL_BLOCK_FINISH))
-      return malformed_part("a block");
-  }
-  return {};
-}
-
-Result<ByteView> plain_block(std::string_view codec, ByteView block, std::vector<uint8_t>& scratch,
-                             size_t limit) {
-  if (codec == "null") return block;
-  if (codec == "deflate") {
-    TRIBUTARY_TRY(inflate_raw(block, scratch, limit));
-  } else if (codec == "zstandard") {
-    TRIBUTARY_TRY(wire::decompress(wire::Codec::kZstd, block, scratch, limit));
-  } else if (codec == "snappy" && block.size() >= sizeof(uint32_t)) {
-    const ByteView packed = block.first(block.size() - sizeof(uint32_t));
-    TRIBUTARY_TRY(wire::decompress(wire::Codec::kSnappy, packed, scratch, limit));
-    if (crc32_gzip_refl(0, scratch.data(), scratch.size()) != load_be<uint32_t>(&block[packed.size()]))
-      return malformed_part("a block");
-  } else {
-    return malformed_part("the codec");
-  }
-  return ByteView(scratch);
-}
-
 Status read_avro_rows(ByteView block, int64_t count, const ValueSchema& schema, const VisitRow& visit) {
   CheckedInput in(block);
   AvroSkipper skipper(schema, in);
@@ -133,38 +91,48 @@ Status read_avro_rows(ByteView block, int64_t count, const ValueSchema& schema, 
   return count == 0 && in.empty() ? Status{} : malformed_part("a block");
 }
 
-Status read_avro_places(CheckedInput in, size_t memory_limit, ReadHead read_head, const VisitRow& visit) {
-  std::map<std::string_view, std::string_view> head;
-  while (int64_t count = in.take_long()) {
-    for (; count > 0 && in.ok(); --count) {
-      const std::string_view name = as_text(in.take_bytes());
-      head[name] = as_text(in.take_bytes());
-    }
+Status read_avro_places(ByteView file, size_t memory_limit, ReadHead read_head, const VisitRow& visit) {
+  ValueSchema schema;
+  const auto take_head = [&](AvroHead& head) -> Status {
+    auto read = read_head(head["avro.schema"]);
+    if (!read || !std::ranges::equal(read->types[read->root].fields | std::views::take(kPlaceFields.size()),
+                                     kPlaceFields, {}, &ValueSchema::Field::name))
+      return malformed_part("the head");
+    schema = std::move(*read);
+    return {};
+  };
+  return read_avro_file(file, memory_limit, take_head, [&](ByteView rows, int64_t count) {
+    return read_avro_rows(rows, count, schema, visit);
+  });
+}
+
+Status read_group_places(const StoredGroup& group, size_t memory_limit, const VisitRow& visit) {
+  static const ParquetSchema::Column kColumns[] = {{ParquetSchema::Type::kInt32, {"partition"}, 0, 0},
+                                                   {ParquetSchema::Type::kInt64, {"offset"}, 0, 0},
+                                                   {ParquetSchema::Type::kInt64, {"timestamp"}, 0, 0}};
+  std::vector<ParquetCursor> cursors;
+  cursors.reserve(std::size(kColumns));
+  for (const ParquetSchema::Column& column : kColumns) {
+    const auto chunk = std::ranges::find(group.chunks, "/" + column.path[0], &StoredChunk::path);
+    if (chunk == group.chunks.end() || chunk->chunk.values != group.rows)
+      return malformed_part("a row group");
+    cursors.emplace_back(*chunk, column, memory_limit);
   }
-  const ByteView marker = in.take(kSyncMarkerSize);
-  const auto schema = read_head(head["avro.schema"]);
-  if (!in.ok() || !schema ||
-      !std::ranges::equal(schema->types[schema->root].fields | std::views::take(kPlaceFields.size()),
-                          kPlaceFields, {}, &ValueSchema::Field::name))
-    return malformed_part("the head");
-  for (std::vector<uint8_t> scratch; !in.empty();) {
-    const int64_t count = in.take_long();
-    const ByteView block = in.take_bytes();
-    if (!std::ranges::equal(in.take(kSyncMarkerSize), marker)) return malformed_part("a block");
-    TRIBUTARY_ASSIGN(const ByteView rows, plain_block(head["avro.codec"], block, scratch, memory_limit));
-    TRIBUTARY_TRY(read_avro_rows(rows, count, *schema, visit));
-  }
+  while (std::ranges::all_of(cursors, &ParquetCursor::has_entry))
+    visit(
+        {static_cast<int32_t>(cursors[0].take_number()), cursors[1].take_number(), cursors[2].take_number()});
+  for (ParquetCursor& cursor : cursors) TRIBUTARY_TRY(cursor.finish());
   return {};
 }
 
 }  // namespace
 
 Status read_row_places(ByteView file, size_t memory_limit, ReadHead read_head, const VisitRow& visit) {
-  CheckedInput in(file);
-  const std::string_view magic = as_text(in.take(4));
-  if (magic == "Obj\x01") return read_avro_places(in, memory_limit, read_head, visit);
-  if (magic == "PAR1") return read_parquet_places(file, memory_limit, visit);
-  return fail(Errc::kCorruption, "it is neither Avro nor Parquet");
+  if (as_text(file).starts_with("Obj\x01")) return read_avro_places(file, memory_limit, read_head, visit);
+  if (!as_text(file).starts_with("PAR1")) return fail(Errc::kCorruption, "it is neither Avro nor Parquet");
+  TRIBUTARY_ASSIGN(const StoredParquet stored, read_parquet_footer(file));
+  for (const StoredGroup& group : stored.groups) TRIBUTARY_TRY(read_group_places(group, memory_limit, visit));
+  return {};
 }
 
 }  // namespace tributary::formats

@@ -24,6 +24,15 @@ void put_header_key(std::vector<uint8_t>& out, ByteView key) {
   put_bytes(out, latin1_to_utf8(key));
 }
 
+// The columns behind the headers. They have the value's bytes unless they stand beside those.
+std::vector<std::string> last_columns(const ValueSchema* values) {
+  if (values == nullptr) return {};
+  if (values->is_beside_bytes) return {"typed_value"};
+  return {"unparsed", "original"};
+}
+
+}  // namespace
+
 // The sizes within `record.headers` were checked when the record was read.
 void put_headers(std::vector<uint8_t>& out, const wire::RecordView& record) {
   if (record.header_count > 0) put_long(out, record.header_count);
@@ -34,15 +43,6 @@ void put_headers(std::vector<uint8_t>& out, const wire::RecordView& record) {
   }
   put_long(out, 0);
 }
-
-// The columns behind the headers. They have the value's bytes unless they stand beside those.
-std::vector<std::string> last_columns(const ValueSchema* values) {
-  if (values == nullptr) return {};
-  if (values->is_beside_bytes) return {"typed_value"};
-  return {"unparsed", "original"};
-}
-
-}  // namespace
 
 TimestampMs row_time(TimestampMs of_record) { return nearest_in_calendar(of_record, units_per_day(3)); }
 

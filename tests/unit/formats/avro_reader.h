@@ -1,7 +1,6 @@
 // Reads Avro files as the specification says, without the code that writes them. It throws if a file is
 // malformed.
 #pragma once
-#include <gtest/gtest.h>
 #include <snappy-c.h>
 #include <zlib.h>
 
@@ -64,7 +63,8 @@ inline Bytes inflate_block(const std::string& codec, ByteView block) {
     if (snappy_uncompress(as_text(block).data(), end, reinterpret_cast<char*>(plain.data()), &size) !=
         SNAPPY_OK)
       throw std::runtime_error("malformed snappy");
-    EXPECT_EQ(load_be<uint32_t>(block.data() + end), crc32(0, plain.data(), static_cast<uInt>(size)));
+    if (load_be<uint32_t>(block.data() + end) != crc32(0, plain.data(), static_cast<uInt>(size)))
+      throw std::runtime_error("a block has another checksum");
   } else {
     if (!wire::decompress(wire::Codec::kZstd, block, plain, plain.size()))
       throw std::runtime_error("malformed zstd");

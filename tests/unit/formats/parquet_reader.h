@@ -184,13 +184,17 @@ class ParquetContent {
   std::vector<std::string> rows;
   int pages = 0, dictionaries = 0;
 
-  explicit ParquetContent(ByteView file) : file_(file) {
+  // For the file of a table, `names` has the field of each ID. Then each byte of a string is one character.
+  explicit ParquetContent(ByteView file, const std::map<int64_t, std::string>& names = {})
+      : file_(file), escapes_(!names.empty()) {
     const std::string_view text = as_text(file);
     expect(text.starts_with("PAR1") && text.ends_with("PAR1"), "no Parquet file");
     ParquetCursor size(file.subspan(file.size() - 8));
     ParquetCursor footer(file.subspan(file.size() - 8 - size.number<uint32_t>()));
     metadata = Thrift::read(footer);
     expect(footer.left() == 8, "the metadata has another size");
+    for (Thrift& element : metadata.fields.at(2).items)
+      if (escapes_ && element.has(9)) element.fields.at(4).text = names.at(element.at(9).number);
     size_t at = 0;
     ParquetNode root = ParquetNode::read(metadata.at(2).items, at, 0, 0);
     expect(at == metadata.at(2).items.size(), "the schema is no tree");
@@ -210,7 +214,7 @@ class ParquetContent {
   void read_column(const Thrift& column, ParquetNode& leaf) {
     leaf.entries.clear();
     leaf.next = 0;
-    expect(column.at(3).items.back().text == leaf.name, "another path");
+    expect(escapes_ || column.at(3).items.back().text == leaf.name, "another path");
     const size_t data = static_cast<size_t>(column.at(9).number);
     const size_t begin = column.has(11) ? static_cast<size_t>(column.at(11).number) : data;
     ParquetCursor in(file_.subspan(begin, static_cast<size_t>(column.at(7).number)));
@@ -295,11 +299,21 @@ class ParquetContent {
       case 7:
         return fmt::format("{}", big_endian(in.take(leaf.size)));
       default:
-        return fmt::format("\"{}\"", as_text(in.take(in.number<uint32_t>())));
+        return quoted(in.take(in.number<uint32_t>()));
     }
   }
 
+  std::string quoted(ByteView bytes) const {
+    std::string text = "\"";
+    for (const uint8_t byte : bytes) {
+      const bool is_plain = !escapes_ || (byte >= ' ' && byte < 0x7f && byte != '"' && byte != '\\');
+      is_plain ? text.push_back(static_cast<char>(byte)) : void(text += fmt::format("\\u{:04x}", byte));
+    }
+    return text + '"';
+  }
+
   ByteView file_;
+  bool escapes_;
   std::vector<std::string> dictionary_;
   int bit_ = 0, bits_ = 0;  // of booleans
 };

@@ -87,6 +87,8 @@ class TypeCopier {
       if (!copied)
         return fail(Errc::kInvalidArgument,
                     fmt::format("field '{:.100}': {:.500}", field.name, copied.error().message));
+      copied->identities = field.aliases;
+      if (!field.aliases.empty()) copied->identities.insert(copied->identities.begin(), field.name);
       type.fields.push_back(std::move(*copied));
     }
     if (reads_defaults_) {

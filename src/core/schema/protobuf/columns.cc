@@ -69,14 +69,18 @@ class ColumnPlanner {
       FieldColumn column{field, field->is_map() ? field->message_type()->field(1) : field};
       column.is_optional =
           !field->is_repeated() && field->has_presence() && !(is_stable_ && reads_as_default(*field));
-      record.fields.push_back({name, use_of(column, value_of(column))});
+      const std::string number = fmt::format("{}#{}", type.name(), field->number());
+      record.fields.push_back(
+          {.name = name, .use = use_of(column, value_of(column)), .identities = {number, name}});
       columns.push_back(std::move(column));
       if (!is_stable_ || columns.back().shape != Shape::kMicros) continue;
       columns.push_back(columns.back());
       columns.back().shape = Shape::kNanos;
       std::string rest = name + "__nanos";
       if (type.FindFieldByName(rest) != nullptr) rest = name + "[nanos]";
-      record.fields.push_back({rest, use_of(columns.back(), schema.add({Kind::kInt}))});
+      record.fields.push_back({.name = rest,
+                               .use = use_of(columns.back(), schema.add({Kind::kInt})),
+                               .identities = {number + "[nanos]", rest}});
     }
     open_.pop_back();
     return schema.add(std::move(record));

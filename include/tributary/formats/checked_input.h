@@ -3,9 +3,14 @@
 #include <ranges>
 
 #include "tributary/base/bytes.h"
+#include "tributary/base/result.h"
 #include "tributary/base/varint.h"
 
 namespace tributary::formats {
+
+inline tl::unexpected<Error> malformed_part(std::string_view part) {
+  return fail(Errc::kCorruption, std::string(part) + " is malformed");
+}
 
 // After a read beyond the end, or after refuse(), it is empty and all numbers are 0.
 class CheckedInput {
