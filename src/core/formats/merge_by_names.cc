@@ -151,16 +151,26 @@ class ColumnFinder {
       index.reserved.insert(field);
   }
 
-  // Gives the field's first column this name, unless another column has it.
-  void rename(uint32_t node, const std::string& field, std::string_view wanted) {
+  // Gives the first column of each field its new name, unless a column that is not renamed has it.
+  void rename(uint32_t node, const std::map<std::string, std::string>& wanted) {
     std::vector<ColumnNames::Column>& columns = names_.nodes[node].columns;
-    const auto column = std::ranges::find(columns, field, &ColumnNames::Column::field);
-    if (column == columns.end()) return;
     std::set<std::string>& taken = index_of(node).taken;
-    const std::string name = cleaned_name(wanted);
-    taken.erase(to_lower(column->name));
-    if (!taken.contains(to_lower(name))) column->name = name;
-    taken.insert(to_lower(column->name));
+    for (const auto& [field, given] : wanted) {
+      const auto column = std::ranges::find(columns, field, &ColumnNames::Column::field);
+      if (column == columns.end()) continue;
+      const std::string name = cleaned_name(given), folded = to_lower(name);
+      const auto holder =
+          std::ranges::find(columns, folded, [](const auto& one) { return to_lower(one.name); });
+      if (holder == columns.end()) {
+        taken.erase(to_lower(column->name));
+        taken.insert(folded);
+      } else if (wanted.contains(holder->field)) {
+        holder->name = column->name;  // until its own turn
+      } else {
+        continue;
+      }
+      column->name = name;
+    }
   }
 
  private:
@@ -291,8 +301,7 @@ class StableMerge {
       return fail(Errc::kUnsupported, "it is a record without fields");
     if (names_.nodes.empty()) new_node(source_.root);
     TRIBUTARY_TRY(merge(source_.root, 0));
-    for (int round = 0; round < 2; ++round)  // one field may take the former name of another
-      for (const auto& [node, field, name] : renames_) finder_.rename(node, field, name);
+    for (const auto& [node, wanted] : renames_) finder_.rename(node, wanted);
     return std::move(moves_);
   }
 
@@ -338,7 +347,7 @@ class StableMerge {
     for (const KnownField& one : known) finder_.reserve(node, one.field);
     for (size_t i = 0; i < fields.size(); ++i) {
       TRIBUTARY_ASSIGN(move.routes.emplace_back(), route(node, known[i].field, fields[i].use));
-      if (known[i].is_renamed) renames_.push_back({node, known[i].field, fields[i].name});
+      if (known[i].is_renamed) renames_[node][known[i].field] = fields[i].name;
       std::set<size_t> places;
       for (const MergedGraph::Route::Way& way : move.routes.back().ways)
         if (way.branch) places.insert(way.place);
@@ -379,9 +388,9 @@ class StableMerge {
   StableTypes types_;
   ColumnFinder finder_;
   std::vector<MergedGraph::Move> moves_;
-  std::map<uint32_t, uint32_t> copies_;                    // the nodes that were made for records
-  std::map<std::pair<uint32_t, uint32_t>, size_t> pairs_;  // the moves of types into nodes
-  std::vector<std::tuple<uint32_t, std::string, std::string>> renames_;  // node, field and new name
+  std::map<uint32_t, uint32_t> copies_;                             // the nodes that were made for records
+  std::map<std::pair<uint32_t, uint32_t>, size_t> pairs_;           // the moves of types into nodes
+  std::map<uint32_t, std::map<std::string, std::string>> renames_;  // new names, by node and field
   size_t parts_, depth_ = 0;
 };
 

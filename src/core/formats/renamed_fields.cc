@@ -44,11 +44,14 @@ std::vector<KnownField> recognize_fields(ColumnNames& names, uint32_t node,
     const auto match = known.find(*identity);
     if (is_settled[i] || match == known.end() || !taken.insert(match->second).second) continue;
     is_settled[i] = true;
-    found[i] = {match->second, !known.contains(fields[i].name)};
+    found[i].field = match->second;
   }
   for (size_t i = 0; i < fields.size(); ++i) {
     // A new field may have the former name of another one.
-    while (!is_settled[i] && !taken.insert(found[i].field).second) found[i] = {found[i].field + '#', true};
+    while (!is_settled[i] && !taken.insert(found[i].field).second) found[i].field += '#';
+    // Only a name that the field has never had is a new one: records of older schemas may still come.
+    found[i].is_renamed = found[i].field != fields[i].name &&
+                          known.emplace(found[i].field + '=' + fields[i].name, found[i].field).second;
     for (const std::string& identity : identities_of(fields[i])) known.emplace(identity, found[i].field);
   }
   return found;
