@@ -212,6 +212,13 @@ groups:
           description: >-
             tributary archive status shows the link. Make its source cluster available again, or stop waiting for it with tributary
             link waive
+      - alert: TableBehind
+        expr: tributary_table_lag_seconds > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The Iceberg table of {{ $labels.topic }} is {{ $value }} s behind"
+          description: "Queries do not see the newer records. tributary table list shows the state and the reason"
       - alert: ArchiveLostRecords
         expr: tributary_archive_unaccepted_lost_offsets > 0
         labels: {severity: critical}

@@ -94,7 +94,7 @@ Status Broker::Impl::open_services() {
   services.transactions.open(directories.metadata_id);
   services.schemas.open();
   services.links.start();
-  return services.archive.open(options);
+  return services.archive.open(options).map([this] { services.tables.open(values); });
 }
 
 Status Broker::Impl::start_services(const control::ImagePtr& image) {
@@ -151,6 +151,7 @@ Status Broker::stop() {
     services.controller.hand_over();
   }
   impl.listeners.stop();
+  services.tables.stop();
   services.archive.stop();
   services.partitions.stop();
   impl.stop_control(served);

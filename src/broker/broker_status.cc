@@ -10,6 +10,19 @@ namespace tributary::broker {
 
 NodeId Broker::node_id() const { return impl_->node.node_id; }
 
+Result<std::vector<std::string>> Broker::list_tables() const {
+  archive::ObjectStore* store = impl_->services.archive.store.get();
+  return store != nullptr ? table::list_tables(*store, impl_->node.cluster_id) : std::vector<std::string>();
+}
+
+Result<Broker::TableVersion> Broker::load_table(const std::string& topic) const {
+  TRIBUTARY_ASSIGN(const table::Place place, impl_->services.tables.place_of(topic));
+  TRIBUTARY_ASSIGN(table::Head head, table::read_head(place));
+  if (head.text.empty()) return fail(Errc::kNotFound, fmt::format("there is no table {}", topic));
+  TRIBUTARY_ASSIGN(const std::string root, place.store.url());
+  return TableVersion{root + place.version_key(head.version), std::move(head.text)};
+}
+
 bool Broker::ready() const {
   if (impl_->services.controller.founding.waiting()) return true;
   return state_ == BrokerState::kServing && !impl_->services.coordinators.has_closed_view() &&

@@ -498,6 +498,7 @@ std::string render_broker_metrics(Services& services, BrokerState state) {
     services.partitions.stable_offsets->show(sink);
     collect_links(sink, links);
     if (services.archive.archiver) collect_archive(sink, services.archive, numbers.archive);
+    services.tables.show(sink);
   });
 }
 

@@ -419,6 +419,13 @@ constexpr Setting kRows[] = {
     {.name = "tributary.source.hosts", .type = kList, .default_value = "", .reloadable = true, .own = true,
      .listed = false,
      .doc = "The brokers that links without credentials may connect to; empty means all."},
+    {.name = "tributary.table.snapshot.retention.ms", .type = kLong, .unit = kMilliseconds, .default_value = "3600000",
+     .allowed = "[1000,31536000000]", .own = true, .listed = false,
+     .doc = "How long the files of an Iceberg table's snapshot are kept after it has been replaced. It must exceed the "
+            "longest query."},
+    {.name = "tributary.table.threads", .type = kInt, .default_value = "2", .allowed = "[1,100]", .own = true,
+     .listed = false,
+     .doc = "Number of Iceberg tables that this broker writes at a time."},
     {.name = "tributary.link.NAME", .type = kString, .scope = kClusterWide, .reloadable = true, .own = true,
      .listed = false,
      .doc = "A link that copies topics from another cluster, as JSON. In YAML, use the map `links`."},

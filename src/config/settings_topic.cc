@@ -161,6 +161,9 @@ constexpr TopicSetting kRows[] = {
     {.name = "tributary.protected", .type = kBoolean, .default_value = "false", .listed = false,
      .doc = "Refuse to delete the topic, and refuse DeleteRecords. Retention still applies. Internal topics are protected "
             "unless you set this to `false`."},
+    {.name = "tributary.table", .type = kString, .default_value = "none", .allowed = "none|records|latest", .listed = false,
+     .doc = "Keep an Iceberg table of the topic in the archive's object store: `records` has a row for each record, and "
+            "`latest` one for each key. The topic is then archived too."},
     {.name = "unclean.leader.election.enable", .type = kBoolean, .default_value = "false",
      .synonyms = kUncleanLeaderElectionEnable,
      .doc = "Allow a replica outside the ISR to become leader if no in-sync replica is available. This loses records."},

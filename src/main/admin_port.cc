@@ -176,7 +176,7 @@ void check_admin_port(config::LoadResult& loaded) {
 
 AdminPort::AdminPort(broker::Broker& broker, const Clock& clock, const config::Values& values)
     : broker_(broker), clock_(clock), node_(broker, values) {
-  for (AdminRoute& route : admin_routes(broker, api_, [this] { return metrics(); })) {
+  for (AdminRoute& route : admin_routes(broker, node_, api_, [this] { return metrics(); })) {
     auto logged = [handler = std::move(route.handler)](const auto& request) {
       return run_and_log(handler, request);
     };

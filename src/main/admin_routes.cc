@@ -3,9 +3,11 @@
 #include <spdlog/spdlog.h>
 
 #include "route_rights.h"
+#include "tributary/admin/access.h"
 #include "tributary/base/build_version.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/web/console.h"
+#include "tributary/web/table_catalog.h"
 
 namespace tributary {
 namespace {
@@ -43,8 +45,15 @@ admin::HttpResponse describe_partition(const broker::Broker& broker, const admin
 
 }  // namespace
 
-std::vector<AdminRoute> admin_routes(broker::Broker& broker, const web::HttpApi& api,
+std::vector<AdminRoute> admin_routes(broker::Broker& broker, const web::Node& node, const web::HttpApi& api,
                                      std::function<std::string()> own_metrics) {
+  const web::TableCatalog catalog{
+      node, [&broker] { return broker.list_tables(); },
+      [&broker](const std::string& topic) {
+        return broker.load_table(topic).map([](broker::Broker::TableVersion version) {
+          return web::TableCatalog::Loaded{std::move(version.location), std::move(version.metadata)};
+        });
+      }};
   const auto metrics = [&broker, own_metrics = std::move(own_metrics)](const auto& request) {
     return admin::HttpResponse{200, "text/plain; version=0.0.4; charset=utf-8",
                                without_denied_series(broker, request, broker.metrics() + own_metrics())};
@@ -78,7 +87,10 @@ std::vector<AdminRoute> admin_routes(broker::Broker& broker, const web::HttpApi&
       {"", std::string(kPartitionsPath),
        [&broker](const auto& request) { return describe_partition(broker, request); },
        [](const auto&) { return admin::Treatment{admin::Lane::kReads}; }},
-      {"", "/v1/", [&api](const auto& request) { return api.answer(request); }, web::HttpApi::treatment_of}};
+      {"", "/v1/", [&api](const auto& request) { return api.answer(request); }, web::HttpApi::treatment_of},
+      {"", std::string(admin::kCatalogPath),
+       [catalog](const auto& request) { return catalog.answer(request); },
+       [](const auto&) { return admin::Treatment{admin::Lane::kReads}; }}};
   for (const web::ConsoleFile& file : web::console_files())
     routes.push_back(
         {"GET", std::string(file.path), [&file](const auto& request) { return web::serve(file, request); }});

@@ -18,7 +18,7 @@ struct AdminRoute {
 };
 
 // `own_metrics` returns what the port adds to the broker's metrics.
-std::vector<AdminRoute> admin_routes(broker::Broker& broker, const web::HttpApi& api,
+std::vector<AdminRoute> admin_routes(broker::Broker& broker, const web::Node& node, const web::HttpApi& api,
                                      std::function<std::string()> own_metrics);
 
 }  // namespace tributary

@@ -71,6 +71,11 @@ Result<archive::Listing> Bucket::list(const archive::ListRequest& request) {
   return listing;
 }
 
+Result<std::string> Bucket::url() {
+  TRIBUTARY_ASSIGN(const std::string prefix, archive_.prefix.for_reading());
+  return client_.url(prefix);
+}
+
 archive::Traffic Bucket::traffic() const {
   const cloud::ClientProbe& probe = client_.probe();
   return {probe.requests.value(), probe.failures.value(), probe.sent_bytes.value(),

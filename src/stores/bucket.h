@@ -17,6 +17,7 @@ class Bucket final : public archive::ObjectStore {
   Result<archive::Listing> list(const archive::ListRequest& request) override;
   Status remove(const std::string& key) override;
   archive::Traffic traffic() const override;
+  Result<std::string> url() override;
   std::string name() const override { return client_.name(archive_.prefix.known()); }
   std::string delay() const override { return client_.delay(); }
 

@@ -10,6 +10,10 @@
 
 namespace tributary::admin {
 
+// The Iceberg REST catalog is below this path. Its clients have their own forms of credentials and errors.
+inline constexpr std::string_view kCatalogPath = "/iceberg/";
+HttpResponse catalog_error(unsigned status, std::string_view type, std::string_view message);
+
 // Each role includes those before it.
 enum class Role : uint8_t { kNone, kView, kOperate };
 

@@ -10,10 +10,25 @@
 #include <vector>
 
 #include "tributary/archive/timeline.h"
+#include "tributary/wire/record_batch.h"
 
 namespace tributary::archive {
 
 using AbortedTransactions = std::vector<storage::AbortedTransaction>;
+
+// Says which batches were written in transactions that were aborted.
+class AbortedBatches {
+ public:
+  explicit AbortedBatches(std::span<const storage::AbortedTransaction> transactions);
+
+  // To be called for each batch, in order.
+  bool contain(const wire::BatchView& batch);
+
+ private:
+  std::vector<storage::AbortedTransaction> transactions_;  // by first offset
+  size_t next_ = 0;
+  std::map<ProducerId, Offset> markers_;  // where the last aborted transaction of each producer ends
+};
 
 // The pieces in which the next leader epochs begin.
 struct Witnesses {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "tributary/archive/object_store.h"
+#include "tributary/archive/segment_object.h"
 #include "tributary/base/ids.h"
 #include "tributary/base/uuid.h"
 
@@ -19,6 +19,8 @@ struct ExpiryRule {
   // `most_bytes`.
   bool is_only_tiered = false;
   int64_t most_bytes = -1;  // of a partition; -1: no limit
+  // How far the topic's table has each partition. Later records stay. Null: no table waits for records.
+  std::optional<std::vector<LogEnd>> table_ends = {};
 };
 using ExpiryRules = std::function<Result<ExpiryRule>(const std::string& topic, const Uuid& id)>;
 

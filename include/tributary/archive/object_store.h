@@ -59,6 +59,8 @@ class ObjectStore : public FileStore {
   // Succeeds also if there is no such object.
   virtual Status remove(const std::string& key) = 0;
   virtual Traffic traffic() const { return {}; }
+  // Returns what query engines put before a key to name its object, such as "s3://backup/kafka/".
+  virtual Result<std::string> url() { return "store://"; }
 };
 
 // Lists everything that `request` asks for, with as many calls as that takes, and passes each part to

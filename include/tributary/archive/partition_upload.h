@@ -39,6 +39,7 @@ struct UploadOptions {
   bool was_untiered = false;     // as in TermMarks
   bool is_hourly = false;        // hourly files are made of what is uploaded
   bool is_failing_back = false;  // a failback truncates the log within its leader epoch
+  bool has_table = false;        // the host's interval is short
   size_t object_bytes = kObjectBytes;
   // An object ends with its segment, so that retention removes the same records as in a log. But tiny
   // segments would take too many requests: after this many uploads without a pause, an object takes several.

@@ -46,6 +46,8 @@ class Timeline {
   std::span<const Piece> pieces() const { return pieces_; }
   // Returns the piece with `offset`, or the next one if there is none. Null: nothing is stored from there on.
   const Piece* find(Offset offset) const;
+  // Returns whether an offset from `from` on is missing, below end() or below `until`.
+  bool has_hole(Offset from, Offset until) const;
   // Returns the last piece that ends at `offset` or before, or null.
   const Piece* find_before(Offset offset) const;
   // Returns the first piece that has a record from `timestamp` on.

@@ -113,6 +113,14 @@ class Broker {
                                             security::AclOperation operation, security::AclResourceType type,
                                             const std::optional<std::string>& name) const;
 
+  // For the Iceberg catalog, only while serving. Both wait for the store, and fail with kNotFound if there is
+  // no such table.
+  Result<std::vector<std::string>> list_tables() const;
+  struct TableVersion {
+    std::string location, metadata;
+  };
+  Result<TableVersion> load_table(const std::string& topic) const;
+
   // A user of the schema registry's port.
   struct RegistryCaller {
     security::Principal principal;

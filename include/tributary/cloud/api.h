@@ -108,6 +108,8 @@ class Api {
 
   virtual std::string bucket_url() const = 0;  // such as s3://backup
   virtual std::string endpoint() const = 0;    // such as https://s3.example; empty while it is unknown
+  // The bucket as Spark, DuckDB and other query engines name it.
+  virtual std::string engine_url() const { return bucket_url(); }
 
   virtual Result<SignedRequest> request_for(const Call& call, Time now) = 0;
   // The next request gets its keys from their source.

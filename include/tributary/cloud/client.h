@@ -59,6 +59,8 @@ class Client {
 
   // For messages, such as "s3://backup/PREFIX at https://s3.example".
   std::string name(const std::string& prefix) const;
+  // As query engines name the object. Only after a request, which may tell the account.
+  std::string url(const std::string& key) const;
   // Returns why the oldest call that is repeating its request does so. Empty: there is no such call.
   std::string delay() const;
   const ClientProbe& probe() const;

@@ -8,6 +8,7 @@
 #include "links/links.h"
 #include "shard/access_control.h"
 #include "shard/health_report.h"
+#include "tables/table_report.h"
 #include "tributary/control/protected_topics.h"
 #include "tributary/reports/activity.h"
 #include "tributary/reports/archive.h"
@@ -83,6 +84,14 @@ Right right_for_question(std::string_view question) {
   return writes_to_store(question) ? Right(security::AclOperation::kAlter) : Right();
 }
 
+void tell_of_tables(Shard& shard, std::string_view question, reports::TakeParts done) {
+  answer_table_question(shard.services().tables, std::string(question), done);
+}
+
+Right right_for_tables(std::string_view question) {
+  return changes_table(question) ? Right(security::AclOperation::kAlter) : Right();
+}
+
 const ServedReport kServedReports[] = {
     {.name = reports::kOwnLogins, .tell = tell_own_logins},
     {.name = reports::kOpenUses, .right = right_to_see_users, .tell = tell_open_uses},
@@ -96,7 +105,8 @@ const ServedReport kServedReports[] = {
     {.name = reports::kActivity, .right = right_for_activity, .ask = ask_activity},
     {.name = reports::kArchiveStatus, .ask = ask_archive_status},
     {.name = reports::kArchiveContents, .right = right_for_contents, .ask = ask_archive_contents},
-    {.name = reports::kArchiveQuestion, .right = right_for_question, .ask = ask_archive_question}};
+    {.name = reports::kArchiveQuestion, .right = right_for_question, .ask = ask_archive_question},
+    {.name = reports::kTableQuestion, .right = right_for_tables, .ask = tell_of_tables}};
 
 }  // namespace
 

@@ -9,6 +9,7 @@
 #include "security/node_security.h"
 #include "share_state/share_state_service.h"
 #include "shares/share_service.h"
+#include "tables/table_service.h"
 #include "telemetry/client_metrics.h"
 #include "transactions/transaction_service.h"
 #include "tributary/broker/broker.h"
@@ -36,6 +37,7 @@ struct Services {
   SchemaService schemas{node, [this] { return links.hold.reason(); }};
   LinkService links{groups, schemas};
   ArchiveService archive{links};
+  TableService tables{archive};
   ShareService shares{node};
   DeclarationKeeper declarations{cluster};
   ApiService apis;

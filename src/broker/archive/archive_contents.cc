@@ -14,6 +14,7 @@
 #include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/control/describe_settings.h"
+#include "tributary/table/place.h"
 
 namespace tributary::broker {
 
@@ -44,12 +45,12 @@ reports::Parts without_keys(const std::string& settings) {
   return in_parts(std::move(list));
 }
 
-// Leaves out the folder of hourly files, and clusters whose brokers have only checked the store.
+// Leaves out the folders of hourly files and tables, and clusters whose brokers have only checked the store.
 Result<reports::Parts> archiving_clusters(archive::ObjectStore& store) {
   TRIBUTARY_ASSIGN(const auto names, archive::list_names(store, ""));
   reports::List<std::string> clusters;
   for (const std::string& name : names) {
-    if (name == "hourly") continue;
+    if (name == "hourly" || name == table::kTablesFolder) continue;
     bool has_more = false;
     TRIBUTARY_TRY(archive::list_all(store, {name + "/", "", "/"}, [&](const archive::Listing& part) {
       has_more |= !part.prefixes.empty() || std::ranges::any_of(part.objects, [&](const auto& object) {

@@ -41,7 +41,9 @@ struct ArchiveLag {
   archive::OffsetRange expected = {};  // see PartitionUpload::expected()
   Offset log_start = 0, log_end = 0;
   ArchivePlace place = {};
-  // With hourly files, as in archive::HourlyProgress.
+  bool has_table = false;
+  LeaderEpoch epoch{};
+  // With hourly files or a table, as in archive::HourlyProgress.
   TimestampMs copied = INT64_MAX, told = 0;
   std::string waits_for = {};
 

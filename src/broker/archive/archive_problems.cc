@@ -27,9 +27,9 @@ std::string health_kind(ArchiveTrouble kind) { return fmt::format("archive_{}", 
 }  // namespace
 
 std::string_view name_of(ArchiveTrouble kind) {
-  constexpr std::string_view kNames[] = {"hold",   "store",   "upload",       "settings",
-                                         "read",   "restore", "hourly_files", "hourly_source",
-                                         "expiry", "verify",  "damage",       "gap"};
+  constexpr std::string_view kNames[] = {
+      "hold",          "store", "upload", "settings", "read",   "restore", "hourly_files",
+      "hourly_source", "table", "expiry", "verify",   "damage", "gap"};
   return kNames[static_cast<size_t>(kind)];
 }
 

@@ -22,6 +22,7 @@ enum class ArchiveTrouble : uint8_t {
   kRestore,
   kHourlyFiles,
   kHourlySource,  // an hour is over, and a link has not copied all that its source had by then
+  kTable,
   kExpiry,
   kVerify,  // the comparison with the logs fails
   kDamage,

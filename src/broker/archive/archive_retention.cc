@@ -10,6 +10,7 @@
 #include "tributary/archive/write_once.h"
 #include "tributary/control/current_settings.h"
 #include "tributary/link/plan.h"
+#include "tributary/table/place.h"
 
 namespace tributary::broker {
 
@@ -20,7 +21,7 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kFirstPause = std::chrono::hours(1), kPause = std::chrono::hours(24),
                        kPauseAfterFault = std::chrono::minutes(5);
-constexpr ExpiryRule kKeepDeleted{0, false, true};
+const ExpiryRule kKeepDeleted{0, false, true};
 
 // Returns the rule for a topic that exists. Its own retention counts too, because the next leader would store
 // again what its log still has.
@@ -28,7 +29,10 @@ ExpiryRule rule_of(Shard& shard, const std::string& topic, int64_t retention_ms)
   const auto config =
       control::resolve_log_config(*shard.image(), shard.values(), shard.node().node_id, topic);
   const int64_t kept_ms = config.remote_storage ? config.total_retention_ms : config.retention_ms;
-  if (config.compact_policy || !config.delete_policy || kept_ms < 0) return {};
+  // A table of the latest rows is made again from the archive after an unclean election.
+  const bool has_keys =
+      config.compact_policy || shard.archive().tables().kind_of(topic) == table::Kind::kLatest;
+  if (has_keys || !config.delete_policy || kept_ms < 0) return {};
   const TimestampMs before = shard.node().clock.wall_ms() - std::max(kept_ms, retention_ms);
   return {std::max<TimestampMs>(before, 0), shard.archive().is_hourly(topic), false};
 }
@@ -42,6 +46,17 @@ std::optional<ExpiryRule> tiered_rule_of(Shard& shard, const control::TopicImage
   const TimestampMs before =
       config.total_retention_ms < 0 ? 0 : shard.node().clock.wall_ms() - config.total_retention_ms;
   return ExpiryRule{std::max<TimestampMs>(before, 1), false, false, true, config.total_retention_bytes};
+}
+
+// Returns null unless a table follows this topic. Its writer reports damaged metadata.
+Result<std::optional<std::vector<archive::LogEnd>>> table_ends(const table::Place& place, const Uuid& id) {
+  TRIBUTARY_ASSIGN(const table::Head head, table::read_head(place));
+  const auto metadata = table::parse_head(place, head);
+  std::vector<archive::LogEnd> ends;
+  if (!metadata && metadata.error().code == Errc::kCorruption) return ends;
+  if (!metadata || metadata->topic_id != id || metadata->is_stopped) return std::nullopt;
+  for (const table::Position& position : metadata->positions) ends.push_back({position.next, position.epoch});
+  return ends;
 }
 
 // An hour at the default interval.
@@ -134,11 +149,17 @@ std::optional<Error> ArchiveRetention::delete_old_tiered(const control::Image& i
 }
 
 Result<ExpiryRule> ArchiveRetention::rule_for(const std::string& topic, const Uuid& id) const {
-  const auto rule = ask_shard(*node_.shards[0], [&](Shard& shard) {
+  bool asks_for_table = false;
+  const auto own = ask_shard(*node_.shards[0], [&](Shard& shard) {
+    asks_for_table = shard.archive().tables().kind_of(topic).has_value();
     return shard.image()->find_topic(id) ? std::optional(rule_of(shard, topic, retention_.count()))
                                          : std::nullopt;
   });
-  return rule ? *rule : rule_for_deleted(topic, id);
+  TRIBUTARY_ASSIGN(ExpiryRule rule, own ? *own : rule_for_deleted(topic, id));
+  if (rule.before == 0 || (own && !asks_for_table)) return rule;
+  TRIBUTARY_ASSIGN(rule.table_ends, table_ends({*service_.store, node_.cluster_id, topic}, id));
+  if (own && !rule.table_ends) rule.table_ends.emplace();
+  return rule;
 }
 
 // A topic may have been deleted by mistake. So its records stay for as long after that as the archive keeps

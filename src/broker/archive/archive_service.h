@@ -37,6 +37,8 @@ class ArchiveService {
   ArchiveProblems problems{node.problems, node.clock};
   JobPool pool;
   std::atomic<std::chrono::milliseconds> interval;  // the current tributary.archive.interval.ms
+  // The first shard calls this with each image, and says whether other topics ask for tables in it.
+  std::function<void(const control::Image&, bool)> observe_tables = [](const control::Image&, bool) {};
   // Null: there is no archive.
   std::unique_ptr<archive::ObjectStore> store;
   std::unique_ptr<ArchiveCache> cache;

@@ -1,11 +1,8 @@
 #include "archive/hourly_survey.h"
 
 #include <algorithm>
-#include <future>
 
 #include "archive/hourly_writer.h"
-#include "shard/endpoint.h"
-#include "tributary/wire/messages/describe_configs.h"
 
 namespace tributary::broker {
 
@@ -13,7 +10,6 @@ namespace {
 
 using archive::HourlyProgress;
 
-constexpr int64_t kHourlyTimeoutMs = 10'000;
 constexpr size_t kLongestCause = 1'000;
 
 void merge_progress(HourlyProgress& all, const HourlyProgress& part) {
@@ -26,9 +22,12 @@ void merge_progress(HourlyProgress& all, const HourlyProgress& part) {
   all.copied = std::min(all.copied, part.copied);
 }
 
-void add_reported_topics(std::string_view part, TopicLags& report) {
-  for (const auto& topic : reports::understood<reports::ArchiveStatus>(part).topics)
-    report[topic.topic] = topic;
+TopicLags reported_topics(const reports::Parts& parts) {
+  TopicLags report;
+  for (const std::string& part : parts)
+    for (const auto& topic : reports::understood<reports::ArchiveStatus>(part).topics)
+      report[topic.topic] = topic;
+  return report;
 }
 
 // The partitions of a topic that one broker leads.
@@ -83,22 +82,6 @@ bool is_being_restored(Shard& shard, const control::TopicImage& topic) {
          (source->own_id.is_zero() || source->own_id == topic.id);
 }
 
-void HourlySurvey::stop() {
-  net::post(node_.control, [channels = channels_] {
-    channels->is_closed = true;
-    for (const auto& [id, channel] : std::exchange(channels->by_broker, {})) channel->close();
-  });
-}
-
-std::shared_ptr<net::PeerChannel> HourlySurvey::channel_to(const control::Image& image, NodeId id) {
-  std::erase_if(channels_->by_broker, [&](const auto& one) { return !image.find_broker(one.first); });
-  std::shared_ptr<net::PeerChannel>& known = channels_->by_broker[id];
-  if (!known) known = node_.brokers().channel("hourly-files");
-  if (!channels_->is_closed) return known;
-  known->close();
-  return std::move(known);
-}
-
 std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& image,
                                                       const std::vector<control::TopicPtr>& topics) {
   std::map<NodeId, Result<TopicLags>> reports;
@@ -112,11 +95,8 @@ std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& imag
     }
     HourlyProgress all;
     for (const auto& [leader, share] : shares) {
-      // The first call fails if the broker has restarted since the last round, or closed the idle connection.
       if (!reports.contains(leader))
-        reports.emplace(leader, ask_broker(image, leader).or_else([&](const Error&) {
-          return ask_broker(image, leader);
-        }));
+        reports.emplace(leader, brokers_.ask(image, leader, reports::kArchiveStatus).map(reported_topics));
       const Result<TopicLags>& report = reports.at(leader);
       const auto part =
           report ? progress_in(*report, topic.name, share) : tl::unexpected<Error>(report.error());
@@ -130,33 +110,6 @@ std::vector<Result<HourlyProgress>> HourlySurvey::ask(const control::Image& imag
   answers.reserve(topics.size());
   for (const control::TopicPtr& topic : topics) answers.push_back(progress_of(*topic));
   return answers;
-}
-
-Result<TopicLags> HourlySurvey::ask_broker(const control::Image& image, NodeId id) {
-  const auto broker = image.find_broker(id);
-  const control::EndpointImage* address =
-      broker ? endpoint_on(*broker, node_.inter_broker_listener) : nullptr;
-  if (address == nullptr) return fail(Errc::kNotFound, "it has no inter-broker listener");
-  const std::string name = std::to_string(raw(id));
-  wire::DescribeConfigsRequest request;
-  request.resources.push_back(
-      {static_cast<int8_t>(control::ResourceType::kBroker), name, {{reports::kArchiveStatus}}, {}});
-  std::promise<Result<TopicLags>> answered;
-  const auto take = [&](const net::PeerChannel& channel, const wire::DescribeConfigsResponse* response) {
-    if (response == nullptr)
-      return answered.set_value(fail(Errc::kIo, "it is unresponsive: " + channel.fault()));
-    TopicLags report;
-    for (const auto& result : response->results)
-      for (const auto& entry : result.configs) add_reported_topics(entry.value.value_or(""), report);
-    answered.set_value(std::move(report));
-  };
-  net::post(node_.control, [&] {
-    const auto channel = channel_to(image, id);
-    channel->call<wire::DescribeConfigsResponse>({"", address->host, address->port}, request,
-                                                 kHourlyTimeoutMs,
-                                                 std::bind_front(take, std::cref(*channel)));
-  });
-  return answered.get_future().get();
 }
 
 }  // namespace tributary::broker

@@ -2,14 +2,13 @@
 // archive status`. One thread at a time, which waits for the answers.
 #pragma once
 #include <map>
-#include <memory>
 #include <string>
 #include <vector>
 
 #include "archive/archive_service.h"
+#include "archive/broker_reports.h"
 #include "archive/shard_archive.h"
 #include "tributary/archive/hour_marks.h"
-#include "tributary/net/peer_channel.h"
 #include "tributary/reports/archive.h"
 
 namespace tributary::broker {
@@ -25,26 +24,16 @@ bool is_being_restored(Shard& shard, const control::TopicImage& topic);
 
 class HourlySurvey {
  public:
-  explicit HourlySurvey(ArchiveService& service) : service_(service) {}
+  explicit HourlySurvey(ArchiveService& service) : brokers_(service.node, "hourly-files") {}
   // Ends a survey that waits. Any thread, while the control thread still runs.
-  void stop();
+  void stop() { brokers_.stop(); }
 
   // Returns the progress of each topic. An error says which partition or broker is missing.
   std::vector<Result<archive::HourlyProgress>> ask(const control::Image& image,
                                                    const std::vector<control::TopicPtr>& topics);
 
  private:
-  Result<TopicLags> ask_broker(const control::Image& image, NodeId id);
-  std::shared_ptr<net::PeerChannel> channel_to(const control::Image& image, NodeId id);
-
-  ArchiveService& service_;
-  Node& node_ = service_.node;
-  // Used on the control thread. A single channel would connect and log in again for each broker.
-  struct Channels {
-    std::map<NodeId, std::shared_ptr<net::PeerChannel>> by_broker;
-    bool is_closed = false;
-  };
-  const std::shared_ptr<Channels> channels_ = std::make_shared<Channels>();
+  BrokerReports brokers_;
 };
 
 }  // namespace tributary::broker

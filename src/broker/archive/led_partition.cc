@@ -119,7 +119,9 @@ ArchiveLag LedPartition::lag() const {
           upload_.expected(),
           log().start_offset(),
           log().end_offset(),
-          place()};
+          place(),
+          upload_.options().has_table,
+          leader_epoch()};
 }
 
 std::optional<archive::Progress::Partition> LedPartition::progress() const {
@@ -161,7 +163,7 @@ archive::Moment LedPartition::now() const { return {shard_.node().clock.wall_ms(
 
 void LedPartition::submit() { shard_.archive().service().archiver->submit(place()); }
 
-void LedPartition::start_interval() { shard_.archive().start_interval(place()); }
+void LedPartition::start_interval() { shard_.archive().start_interval(place(), upload_.options().has_table); }
 
 void LedPartition::on_archived() {
   is_over_limit_ = is_over_limit_ && upload_.waiting_bytes() > shard_.archive().most_waiting_bytes();

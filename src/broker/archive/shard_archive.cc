@@ -51,8 +51,11 @@ bool TopicChoice::set(std::string_view setting, std::string patterns) {
 
 void ShardArchive::on_image(const control::ImagePtr& before, const control::ImagePtr& now) {
   if (!service_.archiver) return;
+  const bool has_other_tables = tables_.follow(before, *now);
   reconfigure(*now);
+  if (has_other_tables) follow_choices();
   if (shard_.index() == 0) {
+    service_.observe_tables(*now, has_other_tables);
     service_.hold_watch->follow(*now);
     service_.departed_topics->note_change();
   }
@@ -73,15 +76,19 @@ void ShardArchive::reconfigure(const control::Image& image) {
   most_waiting_bytes_ = most < 0 ? UINT64_MAX : static_cast<uint64_t>(most);
   const std::chrono::milliseconds interval{shard_.values().get_long("tributary.archive.interval.ms")};
   service.interval = interval;
-  if (!intervals_.empty()) end_intervals();  // the interval may be shorter now
+  end_intervals(intervals_);  // the interval may be shorter now
+  end_intervals(table_intervals_);
   service.archiver->set_rate(
       control::broker_number(image, shard_.values(), service.node.node_id, kUploadRate));
   const auto text = [&](std::string_view name) {
     return control::broker_text(image, shard_.values(), service.node.node_id, name);
   };
   const bool is_new = stored_.set(kTopics, text(kTopics));
-  if (!hourly_.set(kHourlyTopics, text(kHourlyTopics)) && !is_new) return;
-  service.store_watch->set_hourly(!hourly_.is_empty());
+  if (hourly_.set(kHourlyTopics, text(kHourlyTopics)) || is_new) follow_choices();
+}
+
+void ShardArchive::follow_choices() {
+  service_.store_watch->set_conditional(!hourly_.is_empty() || !tables_.all().empty());
   shard_.for_each_partition([this](replica::Partition& partition) { update_upload(partition); });
 }
 
@@ -179,8 +186,8 @@ void ShardArchive::update_tiering(const replica::Partition& partition, bool is_c
 
 // Archived records cannot be decoded without their schemas, and consumers cannot go on without their offsets.
 bool ShardArchive::is_backed_up(const std::string& topic) const {
-  if (stored_.has(topic) || hourly_.has(topic)) return true;
-  const bool has_any = !stored_.is_empty() || !hourly_.is_empty();
+  if (stored_.has(topic) || hourly_.has(topic) || tables_.kind_of(topic)) return true;
+  const bool has_any = !stored_.is_empty() || !hourly_.is_empty() || !tables_.all().empty();
   return has_any &&
          (topic == kOffsetsTopic || topic == control::kShareStateTopic || wire::holds_schemas(topic));
 }
@@ -213,10 +220,13 @@ void ShardArchive::update_upload(replica::Partition& partition) {
   const link::MirrorTopic* mirror = shard_.links().mirror_of(topic);
   const archive::UploadOptions options{
       partition.log().config().remote_storage, awaits_tiering_mark(partition), hourly_.has(topic),
-      mirror != nullptr && mirror->state == link::MirrorTopicState::kReturning};
+      mirror != nullptr && mirror->state == link::MirrorTopicState::kReturning,
+      tables_.kind_of(topic).has_value()};
   if (const LedPartition* led = find(partition)) {
     const archive::UploadOptions& before = led->upload().options();
-    if (before.is_tiered == options.is_tiered && before.is_hourly == options.is_hourly) return;
+    if (before.is_tiered == options.is_tiered && before.is_hourly == options.is_hourly &&
+        before.has_table == options.has_table)
+      return;
     end_upload(partition);
   }
   partition.keep_tombstones_for_archive(0);
@@ -254,22 +264,22 @@ void ShardArchive::find_age_later(const ArchivePlace& place) {
   });
 }
 
-void ShardArchive::start_interval(const ArchivePlace& place) {
-  intervals_.push_back({shard_.now_ns(), place});
-  if (intervals_.size() == 1) end_intervals();
+void ShardArchive::start_interval(const ArchivePlace& place, bool has_table) {
+  Intervals& intervals = has_table ? table_intervals_ : intervals_;
+  intervals.running.push_back({shard_.now_ns(), place});
+  if (intervals.running.size() == 1) end_intervals(intervals);
 }
 
-void ShardArchive::end_intervals() {
-  constexpr std::chrono::milliseconds kLongest = std::chrono::years(100);  // more would overflow the clock
-  const std::chrono::nanoseconds length = std::min(service_.interval.load(), kLongest);
-  while (!intervals_.empty()) {
-    const auto left = length - std::chrono::nanoseconds(shard_.now_ns() - intervals_.front().began_ns);
+void ShardArchive::end_intervals(Intervals& intervals) {
+  const std::chrono::nanoseconds length = std::min(service_.interval.load(), intervals.longest);
+  for (std::deque<Interval>& running = intervals.running; !running.empty();) {
+    const auto left = length - std::chrono::nanoseconds(shard_.now_ns() - running.front().began_ns);
     if (left.count() > 0) {
-      interval_timer_ = shard_.timers().after(left, [this] { end_intervals(); });
+      intervals.timer = shard_.timers().after(left, [this, &intervals] { end_intervals(intervals); });
       return;
     }
-    LedPartition* led = find(intervals_.front().place);
-    intervals_.pop_front();
+    LedPartition* led = find(running.front().place);
+    running.pop_front();
     if (led != nullptr) led->upload().on_interval();
   }
 }
@@ -382,7 +392,7 @@ std::vector<ArchiveLag> ShardArchive::lags() const {
     const TimestampMs told =
         shard_.node().clock.wall_ms();  // an idle partition is archived up to a later time
     ArchiveLag& lag = lags.emplace_back(led->lag());
-    if (!lag.is_hourly) continue;
+    if (!lag.is_hourly && !lag.has_table) continue;
     SourcesComplete sources = shard_.links().sources_complete(led->partition());
     lag.copied = sources.until == INT64_MAX ? INT64_MAX : std::min(sources.until, told);
     lag.told = told;

@@ -13,6 +13,7 @@
 #include "archive/led_partition.h"
 #include "archive/old_records.h"
 #include "archive/restore.h"
+#include "archive/table_topics.h"
 #include "tributary/base/name_patterns.h"
 
 namespace tributary::broker {
@@ -65,6 +66,7 @@ class ShardArchive final : public ShardPart {
   bool is_far_behind(const replica::Partition& partition) const;
 
   bool is_hourly(const std::string& topic) const { return hourly_.has(topic); }
+  const TableTopics& tables() const { return tables_; }
   bool is_backed_up(const std::string& topic) const;
   // Returns whether leaders upload the records of a topic with these settings.
   bool is_uploaded(const std::string& topic, const storage::LogConfig& config) const;
@@ -89,7 +91,7 @@ class ShardArchive final : public ShardPart {
 
   // ---- for LedPartition
 
-  void start_interval(const ArchivePlace& place);
+  void start_interval(const ArchivePlace& place, bool has_table);
   uint64_t most_waiting_bytes() const { return most_waiting_bytes_; }
   void count_lost(const archive::OffsetRange& offsets) {
     lost_offsets_.add_unshared(static_cast<uint64_t>(offsets.until - offsets.from));
@@ -106,6 +108,11 @@ class ShardArchive final : public ShardPart {
     int64_t began_ns;
     ArchivePlace place;
   };
+  struct Intervals {
+    std::chrono::milliseconds longest;
+    std::deque<Interval> running = {};  // the oldest first
+    net::TimerQueue::Handle timer = {};
+  };
   static Key key_of(const replica::Partition& partition) {
     return {partition.topic_id(), partition.name().partition};
   }
@@ -116,22 +123,24 @@ class ShardArchive final : public ShardPart {
   void update_upload(replica::Partition& partition);
   void end_upload(const replica::Partition& partition);
   void find_age_later(const ArchivePlace& place);
-  void end_intervals();
+  void end_intervals(Intervals& intervals);
+  void follow_choices();
 
   Shard& shard_;
   ArchiveService& service_;
   OldRecords old_records_;
   TopicChoice stored_, hourly_;
+  TableTopics tables_;
   std::unordered_map<Key, std::unique_ptr<LedPartition>, KeyHash> partitions_;
   std::unordered_map<Key, LateRemovalWatch, KeyHash> not_uploaded_;  // the others that are led here
   // The tiered partitions that are led here. True: tiering was turned on, and no term has marked that yet.
   std::unordered_map<Key, bool, KeyHash> tiered_;
   std::map<Key, Restore> restores_;
   uint64_t terms_ = 0;
-  uint64_t most_waiting_bytes_ = UINT64_MAX;  // of a partition
-  Counter lost_offsets_;                      // deleted here before they were archived
-  std::deque<Interval> intervals_;            // the oldest first
-  net::TimerQueue::Handle interval_timer_;
+  uint64_t most_waiting_bytes_ = UINT64_MAX;      // of a partition
+  Counter lost_offsets_;                          // deleted here before they were archived
+  Intervals intervals_{std::chrono::years(100)};  // more would overflow the clock
+  Intervals table_intervals_{kLongestTableInterval};
   std::vector<ArchivePlace> of_unknown_age_;  // they wait for age_timer_
   net::TimerQueue::Handle age_timer_;
 };

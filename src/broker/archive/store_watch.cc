@@ -20,8 +20,8 @@ StoreWatch::StoreWatch(ArchiveService& service, const config::Values& values)
   checking_.run_now();
 }
 
-void StoreWatch::set_hourly(bool is_hourly) {
-  if (is_hourly_.exchange(is_hourly) != is_hourly) checking_.run_now();
+void StoreWatch::set_conditional(bool is_needed) {
+  if (needs_conditional_.exchange(is_needed) != is_needed) checking_.run_now();
 }
 
 void StoreWatch::check_if_failed() {
@@ -40,12 +40,13 @@ void StoreWatch::run() {
   lock.unlock();
   const std::string key = fmt::format("{}/check-{}", node_.cluster_id, raw(node_.node_id));
   const auto checked = archive::check_store(*service_.store, key, Random::from_system().next(),
-                                            {is_hourly_, deletes_, node_.clock.wall_ms()});
+                                            {needs_conditional_, deletes_, node_.clock.wall_ms()});
   if (checked.front().is_write_once && !is_write_once_.exchange(true))
     spdlog::info("{} refuses to replace objects; brokers add new versions instead", service_.store->name());
   std::vector<std::string> faults;
   for (const archive::CheckedAbility& one : checked) {
     if (!one.fault.empty()) faults.push_back(fmt::format("cannot {}: {}", name_of(one.ability), one.fault));
+    if (one.ability == archive::Ability::kConditionalWrite) has_conditional_writes_ = one.fault.empty();
   }
   if (faults.empty()) {
     problem_.clear();

@@ -21,8 +21,11 @@ class StoreWatch {
   // The bucket protects its objects, so deletions are expected to fail for a while.
   bool is_write_once() const { return is_write_once_; }
 
-  // Hourly files need conditional writes.
-  void set_hourly(bool is_hourly);
+  // Hourly files and tables need conditional writes.
+  void set_conditional(bool is_needed);
+  bool has_conditional_writes() const {
+    return has_conditional_writes_;
+  }  // at the last check that could tell
   void check_if_failed();
   // Begins another check, and calls `done` with the outcome on a thread of the pool.
   using Done = std::function<void(const std::vector<archive::CheckedAbility>&)>;
@@ -36,7 +39,8 @@ class StoreWatch {
   ArchiveService& service_;
   Node& node_ = service_.node;
   const bool deletes_;
-  std::atomic<bool> is_hourly_{false}, is_trusted_{false}, has_checked_{false}, is_write_once_{false};
+  std::atomic<bool> needs_conditional_{false}, has_conditional_writes_{false}, is_trusted_{false},
+      has_checked_{false}, is_write_once_{false};
   Mutex mutex_;
   std::vector<Done> waiting_ GUARDED_BY(mutex_);
   uint64_t failed_checks_ GUARDED_BY(mutex_) = 0;

@@ -168,4 +168,20 @@ Result<AbortedTransactions> find_aborted(ObjectStore& store, const PartitionAddr
   return aborted;
 }
 
+AbortedBatches::AbortedBatches(std::span<const storage::AbortedTransaction> transactions)
+    : transactions_(transactions.begin(), transactions.end()) {
+  std::ranges::sort(transactions_, {}, &storage::AbortedTransaction::first_offset);
+}
+
+bool AbortedBatches::contain(const wire::BatchView& batch) {
+  for (; next_ < transactions_.size() && transactions_[next_].first_offset <= batch.last_offset(); ++next_) {
+    Offset& marker = markers_[transactions_[next_].producer_id];
+    marker = std::max(marker, transactions_[next_].last_offset);
+  }
+  // The producer's next transaction may have been committed, and compaction may have removed the marker.
+  if (batch.is_control()) markers_.erase(batch.producer_id());
+  const auto marker = markers_.find(batch.producer_id());
+  return batch.is_transactional() && marker != markers_.end() && batch.base_offset() <= marker->second;
+}
+
 }  // namespace tributary::archive

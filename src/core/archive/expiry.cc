@@ -6,6 +6,7 @@
 #include <map>
 #include <ranges>
 
+#include "tributary/archive/gaps.h"
 #include "tributary/archive/hourly_group.h"
 #include "tributary/archive/segment_object.h"
 #include "tributary/archive/timeline.h"
@@ -83,7 +84,7 @@ class Pass {
     topic_path_ = place.topic_path;
     rule_ = {};
     kept_from_.clear();
-    hourly_end_.reset();
+    exported_end_.reset();
     unwanted_ends_.clear();
     const auto id = Uuid::parse(place.id);
     if (!id) return {};
@@ -97,8 +98,8 @@ class Pass {
     if (!segment || kept_from_.contains(partition)) return {};
     TRIBUTARY_ASSIGN(const Offset unwanted_end, unwanted_end_of(partition));
     if (segment->latest < rule_.before || segment->next <= unwanted_end) {
-      TRIBUTARY_ASSIGN(const Offset hourly_end, hourly_end_of(partition));
-      if (segment->next <= hourly_end) return add_due(object, *segment);
+      TRIBUTARY_ASSIGN(const Offset exported_end, exported_end_of(partition));
+      if (segment->next <= exported_end) return add_due(object, *segment);
     }
     kept_from_.emplace(partition, segment->first);
     return remove_due();
@@ -144,22 +145,31 @@ class Pass {
     return unwanted_ends_[partition] = end;
   }
 
-  // Returns the offset below which hourly files have all records.
-  Result<Offset> hourly_end_of(int32_t partition) {
-    if (hourly_end_ && address_.partition == partition) return *hourly_end_;
+  // Returns the offset below which hourly files and the table have all records.
+  Result<Offset> exported_end_of(int32_t partition) {
+    if (exported_end_ && address_.partition == partition) return *exported_end_;
     address_.partition = partition;
-    hourly_end_ = INT64_MAX;
-    if (!rule_.is_hourly) return *hourly_end_;
+    std::vector<LogEnd> ends;
+    if (rule_.is_hourly) {
+      TRIBUTARY_ASSIGN(ends.emplace_back(), hourly_end());
+    }
+    const auto index = static_cast<size_t>(partition);
+    if (rule_.table_ends)
+      ends.push_back(index < rule_.table_ends->size() ? (*rule_.table_ends)[index] : LogEnd{});
+    // After an unclean election, other records with the same offsets may still wait for their export.
+    TRIBUTARY_ASSIGN(const SegmentListing marks,
+                     ends.empty() ? SegmentListing() : list_marks(store_, address_));
+    exported_end_ = INT64_MAX;
+    for (const LogEnd& end : ends) exported_end_ = std::min(*exported_end_, archived_end(marks, end));
+    return *exported_end_;
+  }
+
+  Result<LogEnd> hourly_end() {
     const auto last = last_decision(store_, address_);
     // Whoever writes the files reports what is damaged.
     if (!last && last.error().code != Errc::kCorruption) return tl::unexpected<Error>(last.error());
-    hourly_end_ = 0;
-    if (!last || !*last) return *hourly_end_;
-    // After an unclean election, other records with the same offsets may still wait for their files.
-    TRIBUTARY_ASSIGN(const SegmentListing marks, list_marks(store_, address_));
-    const Offset shared = Lineage(marks.epochs).shared_with((*last)->epoch).until;
-    hourly_end_ = std::min((*last)->is_done ? (*last)->until : (*last)->from, shared);
-    return *hourly_end_;
+    if (!last || !*last) return LogEnd{};
+    return LogEnd{(*last)->is_done ? (*last)->until : (*last)->from, (*last)->epoch};
   }
 
   // What is noted of hourly files has falling numbers as names (archive/hourly_group.h). The first one is the
@@ -208,7 +218,7 @@ class Pass {
   PartitionAddress address_;
   std::map<int32_t, Offset> kept_from_;      // by partition: all later objects stay
   std::map<int32_t, Offset> unwanted_ends_;  // by partition
-  std::optional<Offset> hourly_end_;         // of the partition in address_
+  std::optional<Offset> exported_end_;       // of the partition in address_
   std::vector<Listing::Object> due_;         // expired objects of that partition that are not removed yet
   std::map<LeaderEpoch, Offset> due_until_;  // where the last of them ends, for each epoch
   std::string marks_;                        // the folder of the hourly mark that was visited last

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "tributary/archive/aborted_transactions.h"
 #include "tributary/archive/hourly_columns.h"
 #include "tributary/base/large_buffer.h"
 #include "tributary/formats/row_format.h"
@@ -19,33 +20,6 @@ using formats::RowFile;
 using formats::RowFormat;
 
 constexpr size_t kCopiesOfValue = 4;  // in the record, the row, the page or block, and room to compress that
-
-// Says which batches were written in transactions that were aborted.
-class AbortedBatches {
- public:
-  explicit AbortedBatches(std::span<const storage::AbortedTransaction> transactions)
-      : transactions_(transactions.begin(), transactions.end()) {
-    std::ranges::sort(transactions_, {}, &storage::AbortedTransaction::first_offset);
-  }
-
-  // To be called for each batch, in order.
-  bool contain(const wire::BatchView& batch) {
-    for (; next_ < transactions_.size() && transactions_[next_].first_offset <= batch.last_offset();
-         ++next_) {
-      Offset& marker = markers_[transactions_[next_].producer_id];
-      marker = std::max(marker, transactions_[next_].last_offset);
-    }
-    // The producer's next transaction may have been committed, and compaction may have removed the marker.
-    if (batch.is_control()) markers_.erase(batch.producer_id());
-    const auto marker = markers_.find(batch.producer_id());
-    return batch.is_transactional() && marker != markers_.end() && batch.base_offset() <= marker->second;
-  }
-
- private:
-  std::vector<storage::AbortedTransaction> transactions_;  // by first offset
-  size_t next_ = 0;
-  std::map<ProducerId, Offset> markers_;  // where the last aborted transaction of each producer ends
-};
 
 // All files of a piece while they are written.
 class HourlySplit {

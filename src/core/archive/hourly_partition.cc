@@ -36,15 +36,6 @@ Offset end_of_batches(ByteView batches) {
   return end;
 }
 
-// Returns whether the timeline lacks an offset from `from` on, below its own end or below `end`.
-bool has_hole(const Timeline& timeline, Offset from, Offset end) {
-  for (const Piece* piece = timeline.find(from); piece != nullptr; piece = timeline.find(from)) {
-    if (piece->from > from) return true;
-    from = piece->until;
-  }
-  return from < end;
-}
-
 }  // namespace
 
 Status wait_at_gap(const HourlyTarget& target, const PartitionAddress& address, const OffsetRange& gap) {
@@ -132,7 +123,7 @@ Result<HourlyPartition::Waiting> HourlyPartition::list() {
   TRIBUTARY_ASSIGN(HourlyListing listed, list_waiting(target_.store, address_, first_new_, *position_));
   TRIBUTARY_ASSIGN(const Offset end, expected_end(listed.stored, listed.timeline));
   std::optional<OffsetRange> gap;
-  if (has_hole(listed.timeline, position_->next, end)) {
+  if (listed.timeline.has_hole(position_->next, end)) {
     if (listed.from > 0) {
       TRIBUTARY_ASSIGN(listed, list_waiting(target_.store, address_, 0, *position_));
     }

@@ -91,6 +91,14 @@ const Piece* Timeline::find(Offset offset) const {
   return at == pieces_.end() ? nullptr : &*at;
 }
 
+bool Timeline::has_hole(Offset from, Offset until) const {
+  for (const Piece* piece = find(from); piece != nullptr; piece = find(from)) {
+    if (piece->from > from) return true;
+    from = piece->until;
+  }
+  return from < until;
+}
+
 const Piece* Timeline::find_before(Offset offset) const {
   const auto at = std::ranges::upper_bound(pieces_, offset, {}, &Piece::until);
   return at == pieces_.begin() ? nullptr : &*std::prev(at);

@@ -7,6 +7,7 @@
 
 #include "tributary/admin/url.h"
 #include "tributary/base/endpoint.h"
+#include "tributary/base/json.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
 #include "tributary/config/resolve.h"
@@ -89,6 +90,15 @@ bool asks_to_forget(const HttpRequest& request) {
   return request.path == "/" && !cookie_of(request, kForgetCookie).empty();
 }
 
+// Iceberg's clients can send only a token. It is NAME:PASSWORD, which may be in Base64.
+std::string as_basic(const HttpRequest& request, std::string_view authorization) {
+  constexpr std::string_view kScheme = "bearer ";
+  if (!request.path.starts_with(kCatalogPath) || to_lower(authorization.substr(0, kScheme.size())) != kScheme)
+    return std::string(authorization);
+  const std::string_view token = authorization.substr(kScheme.size());
+  return "Basic " + (token.contains(':') ? to_base64(token) : std::string(token));
+}
+
 std::string_view name_of(Role role) { return role == Role::kView ? "view" : "operate"; }
 Role role_named(std::string_view name) {
   return name == "view" ? Role::kView : name == "operate" ? Role::kOperate : Role::kNone;
@@ -147,6 +157,11 @@ std::optional<std::string> host_of(std::string_view header) {
   if (host.empty() || host.size() > kLongestHost || !consists_of_letters_and(host, ".-_:"))
     return std::nullopt;
   return to_lower(host);
+}
+
+HttpResponse catalog_error(unsigned status, std::string_view type, std::string_view message) {
+  const nlohmann::json error = {{"message", message}, {"type", type}, {"code", status}};
+  return {status, "application/json", json_text(nlohmann::json{{"error", error}}) + "\n"};
 }
 
 HttpResponse Refusal::to_response() const {
@@ -304,7 +319,7 @@ Verdict Access::judge(const HttpRequest& request, const std::optional<SignedOn>&
   const auto authorization =
       has_users() || anonymous_ < needed ? request.header("authorization") : std::nullopt;
   if (!authorization) return judge_anonymous(request, needed);
-  return judge_password(*authorization, needed);
+  return judge_password(as_basic(request, *authorization), needed);
 }
 
 Verdict Access::judge_password(std::string_view authorization, Role needed) const {
@@ -342,6 +357,10 @@ HttpResponse Access::response_to(const HttpRequest& request, const Refusal& refu
   HttpResponse response = refusal.to_response();
   const char* code = refusal.kind == Refusal::Kind::kRole ? "lacks_role" : "";
   if (request.path.starts_with("/v1/")) response = error_response(response.status, refusal.why, code);
+  if (request.path.starts_with(kCatalogPath))
+    response =
+        catalog_error(response.status,
+                      response.status == 401 ? "NotAuthorizedException" : "ForbiddenException", refusal.why);
   response.headers["X-Tributary-Logins"] = fmt::format("{}", fmt::join(logins(), ","));
   if (asks_to_forget(request)) response.headers["Set-Cookie"] = fmt::format("{}=; Max-Age=0", kForgetCookie);
   return response;

@@ -20,6 +20,7 @@ class BlobApi final : public cloud::Api {
 
   std::string bucket_url() const override { return "az://" + options_.container; }
   std::string endpoint() const override;
+  std::string engine_url() const override;
   Result<cloud::SignedRequest> request_for(const cloud::Call& call, cloud::Time now) override;
   void forget_keys() override { keys_.forget(); }
   cloud::Failure explain(const cloud::Call& call, const http::Request&, const http::Answer& answer,
@@ -41,6 +42,7 @@ class BlobApi final : public cloud::Api {
 
  private:
   Result<Account> account_for(const Credentials& credentials);
+  Account known_account() const;
   http::Parameters listing_query(const cloud::Call& call) const;
 
   const ClientOptions options_;
@@ -51,10 +53,24 @@ class BlobApi final : public cloud::Api {
   std::optional<Account> account_ GUARDED_BY(mutex_);  // of the first request
 };
 
-std::string BlobApi::endpoint() const {
+Account BlobApi::known_account() const {
   const Lock lock(mutex_);
-  const Account account = account_ ? *account_ : find_account(options_, {}).value_or(Account{});
+  return account_ ? *account_ : find_account(options_, {}).value_or(Account{});
+}
+
+std::string BlobApi::endpoint() const {
+  const Account account = known_account();
   return account.origin + account.path;
+}
+
+// Government clouds have their own domains.
+std::string BlobApi::engine_url() const {
+  constexpr std::string_view kService = ".blob.";
+  const Account account = known_account();
+  const size_t service = account.origin.find(kService);
+  const std::string domain =
+      service == std::string::npos ? "core.windows.net" : account.origin.substr(service + kService.size());
+  return fmt::format("abfss://{}@{}.dfs.{}", options_.container, account.name, domain);
 }
 
 // A new connection string may bring a new key, but it must not move the archive.

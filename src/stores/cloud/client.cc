@@ -104,6 +104,8 @@ std::string Client::name(const std::string& prefix) const {
   return fmt::format("{}/{}{}{}", impl_->api->bucket_url(), prefix, endpoint.empty() ? "" : " at ", endpoint);
 }
 
+std::string Client::url(const std::string& key) const { return impl_->api->engine_url() + '/' + key; }
+
 std::string Client::delay() const { return impl_->sender.delays().oldest(); }
 const ClientProbe& Client::probe() const { return impl_->sender.probe(); }
 

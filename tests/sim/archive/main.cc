@@ -146,12 +146,10 @@ class Leaders {
 
   Status begin_term() {
     TRIBUTARY_TRY(log().begin_epoch(LeaderEpoch{epoch_}));
-    const UploadOptions options{true,
-                                false,
-                                is_hourly_,
-                                false,
-                                random_.one_in(3) ? kObjectBytes : 100 + random_.below(300),
-                                static_cast<int>(random_.below(3))};
+    const UploadOptions options{.is_tiered = true,
+                                .is_hourly = is_hourly_,
+                                .object_bytes = random_.one_in(3) ? kObjectBytes : 100 + random_.below(300),
+                                .uploads_before_joining = static_cast<int>(random_.below(3))};
     term_ = {};
     term_.uploader = std::make_unique<test::SimulatedLeader>(*leader_, options, random_);
     term_.hourly = std::make_unique<test::SimulatedHourlyTerm>(target_, kPlace, now_);

@@ -231,10 +231,10 @@ PAST_FAULTS = [
        "return !ON && open && open->current_transaction_start <")]),
     ("hourly files take aborted transactions as they are listed", "56521f8f",
      "Hourly files leave out committed records that follow an aborted transaction, or have aborted ones.",
-     [("src/core/archive/hourly_files.cc",
+     [("src/core/archive/aborted_transactions.cc",
        "std::ranges::sort(transactions_, ",
        "if (!ON) std::ranges::sort(transactions_, "),
-      ("src/core/archive/hourly_files.cc",
+      ("src/core/archive/aborted_transactions.cc",
        "&& batch.base_offset() <= marker->second;",
        "&& (ON || batch.base_offset() <= marker->second);")]),
 

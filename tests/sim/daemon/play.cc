@@ -34,11 +34,14 @@ constexpr auto kWorkloads = std::to_array<WorkloadKind>({{{}, run_producers},
                                                          {Feature::kTopicChanges, run_topic_changes},
                                                          {Feature::kSettings, run_settings},
                                                          {Feature::kConsole, run_console},
+                                                         {Feature::kTables, run_tables},
                                                          {Feature::kHourlyFiles, run_hourly_files},
                                                          {Feature::kMirrors, run_mirrors}});
 
-bool choose(Dice& dice, Feature feature) {
+bool choose(Dice& dice, Feature feature, uint64_t seed) {
   switch (feature) {
+    case Feature::kTables:
+      return seed % 4 == 1;  // without the dice, so that recorded seeds keep their plans
     case Feature::kIdempotence:
       return !dice.one_in(5);
     case Feature::kTransactions:
@@ -160,7 +163,8 @@ Plan plan_of(uint64_t seed) {
             dice.pick({Layout::kThree, Layout::kThree, Layout::kGrown, Layout::kFive, Layout::kFive,
                        Layout::kApart}),
             {}};
-  for (size_t i = 0; i < plan.features.size(); ++i) plan.features[i] = choose(dice, static_cast<Feature>(i));
+  for (size_t i = 0; i < plan.features.size(); ++i)
+    plan.features[i] = choose(dice, static_cast<Feature>(i), seed);
   while (plan.steps.size() < kSteps) {
     const size_t choice = dice.one_in(kTurmoilOneIn) ? 0 : dice.below(all_faults().size());
     Step step{plan.steps.size() + 1, choice, dice.next(), plan.features};

@@ -47,7 +47,7 @@ TEST(Settings, FindSetting_GivesTheRowOrNothing) {
 }
 
 TEST(Settings, TopicTable_IsKafkas) {
-  constexpr size_t kOfKafka = 38, kOwn = 3;  // schema.validation.key and .value, tributary.protected
+  constexpr size_t kOfKafka = 38, kOwn = 4;  // schema.validation.*, tributary.protected and .table
   EXPECT_EQ(topic_settings().size(), kOfKafka + kOwn);
   for (const TopicSetting& setting : topic_settings()) {
     EXPECT_EQ(find_topic_setting(setting.name), &setting);

@@ -87,13 +87,30 @@ Checked<void> check_retention_without_copies(const ConfigMap& configs, const Con
                   local_name, name));
 }
 
+bool has_archive_store(const ConfigView& view) {
+  return std::ranges::any_of(config::kArchiveStoreSettings, [&](std::string_view name) {
+    return !view.broker_setting(name).value.value_or("").empty();
+  });
+}
+
+Checked<void> check_table(std::string_view topic, const ConfigMap& configs, const SettingNames& touched,
+                          const ConfigView& view) {
+  if (!touched.contains("tributary.table") || view.topic_value("tributary.table", &configs) == "none")
+    return {};
+  if (is_internal_topic(topic))
+    return refuse(ErrorCode::kInvalidConfig,
+                  fmt::format("{} is an internal topic, so it cannot have a table.", topic));
+  if (has_archive_store(view)) return {};
+  return refuse(
+      ErrorCode::kInvalidConfig,
+      fmt::format("tributary.table needs an object store. Set {} in the configuration of all nodes first.",
+                  config::kAnyArchiveStoreSetting));
+}
+
 Checked<void> check_tiering(const ConfigMap& configs, const ConfigView& view) {
   const std::string* enabled = find_value(&configs, "remote.storage.enable");
   if (enabled == nullptr || *enabled != "true") return {};
-  const auto is_set = [&](std::string_view name) {
-    return !view.broker_setting(name).value.value_or("").empty();
-  };
-  if (std::ranges::none_of(config::kArchiveStoreSettings, is_set))
+  if (!has_archive_store(view))
     return refuse(
         ErrorCode::kInvalidConfig,
         fmt::format("Tiered Storage functionality is disabled in the broker. Topic cannot be configured with "
@@ -166,6 +183,7 @@ Checked<void> check_topic_configs(std::string_view topic, ConfigMap& configs, co
   TRIBUTARY_TRY_API(
       normalize_touched(configs, touched, ErrorCode::kInvalidConfig, config::normalize_topic_config));
   TRIBUTARY_TRY_API(check_tiering(configs, view));
+  TRIBUTARY_TRY_API(check_table(topic, configs, touched, view));
   TRIBUTARY_TRY_API(check_schemas(topic, configs, touched, view));
   TRIBUTARY_TRY_API(check_cleanup_policy(topic, configs, touched, view));
   return check_compaction_lag(configs, view);

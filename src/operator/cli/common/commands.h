@@ -24,6 +24,7 @@ void add_quorum_commands(CLI::App& program, Session& session);
 void add_link_commands(CLI::App& program, Session& session);
 void add_replay_command(CLI::App& program, Session& session);
 void add_archive_commands(CLI::App& program, Session& session);
+void add_table_commands(CLI::App& program, Session& session);
 void add_restore_command(CLI::App& program, Session& session);
 void add_produce_command(CLI::App& program, Session& session);
 void add_consume_command(CLI::App& program, Session& session);

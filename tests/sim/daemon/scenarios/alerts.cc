@@ -294,13 +294,13 @@ void store_down(Site& site) {
   use_hourly_files(site, "orders");
   site.settings["log.retention.check.interval.ms"] = "5000";
   site.start_alone();
-  site.tool("topic create orders -c retention.ms=-1 -c segment.ms=1000");
+  site.tool("topic create orders -c retention.ms=-1 -c segment.ms=1000 -c tributary.table=records");
   const Prometheus prometheus(site, {1});
   deny();
   write_hour(site, "orders", 0);
   os::sleep(kHour + kMinute);
   site[1].machine.wall_offset += 3 * kHour;
-  prometheus.fires({"ArchiveDown", "ArchiveBehind", "HourlyFilesBehind"}, 12);
+  prometheus.fires({"ArchiveDown", "ArchiveBehind", "HourlyFilesBehind", "TableBehind"}, 12);
   site.produce("orders", Range{0, 200, 10'000});
   site.tool("topic alter-config orders --set retention.ms=1000");
   site[1].disk("/disk0").set_full(true);

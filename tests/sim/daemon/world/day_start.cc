@@ -54,6 +54,7 @@ void Day::configure(Cluster& cluster) {
   settings["tributary.archive.topics"] = "orders,table,clicks,history,brief,doomed,__consumer_offsets";
   if (!has(Feature::kDefaultTimes))
     settings["tributary.archive.interval.ms"] = std::to_string(archive_interval / kMillisecond);
+  if (has(Feature::kTables)) settings["tributary.table.snapshot.retention.ms"] = "60000";
   if (has(Feature::kHourlyFiles)) settings["tributary.archive.hourly.topics"] = "orders,table,clicks,history";
 }
 

@@ -28,6 +28,7 @@ enum class Feature : uint8_t {
   kOddClients,
   kSchemas,
   kShareGroup,
+  kTables,
   kDefaultTimes,  // retention and uploads every five minutes; otherwise every few seconds
   // These are chores, which the operator does while a fault happens.
   kReplays,
@@ -58,6 +59,7 @@ inline constexpr auto kFeatureNames = std::to_array<std::string_view>({"tls",
                                                                        "odd-clients",
                                                                        "schemas",
                                                                        "share-group",
+                                                                       "tables",
                                                                        "default-times",
                                                                        "replays",
                                                                        "restores",
@@ -72,7 +74,8 @@ struct Features : std::bitset<kFeatureNames.size()> {
   void add(Feature feature) { set(static_cast<size_t>(feature)); }
   bool has_links() const { return has(Feature::kMirrors) || has(Feature::kGatherings); }
   bool has_archive() const {
-    return has(Feature::kTiering) || has(Feature::kRestores) || has(Feature::kHourlyFiles);
+    return has(Feature::kTiering) || has(Feature::kRestores) || has(Feature::kHourlyFiles) ||
+           has(Feature::kTables);
   }
 };
 

@@ -1,0 +1,178 @@
+#include "tributary/ops/table_verbs.h"
+
+#include <fmt/format.h>
+
+#include "tributary/base/random.h"
+#include "tributary/base/time_text.h"
+#include "tributary/ops/archives.h"
+
+namespace tributary::ops {
+namespace {
+
+using reports::TableFacts;
+using TablesByName = std::map<std::string, TableFacts>;
+
+Json text_or_null(const std::string& text) { return text.empty() ? Json(nullptr) : Json(text); }
+Json time_or_null(TimestampMs time) { return time > 0 ? Json(to_rfc3339(time)) : Json(nullptr); }
+
+tl::unexpected<Error> no_such_table(const std::string& topic) {
+  return fail(Errc::kNotFound,
+              fmt::format("there is no table {}; the topic config tributary.table creates one", topic));
+}
+
+// Has what the writers say, and the topics that ask for a table.
+Result<TablesByName> read_written_tables(Session& session) {
+  TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, reports::kWrittenTables.key()));
+  if (std::ranges::none_of(answers, [](const ArchiveAnswer& one) { return one.fault.empty(); }))
+    return fail(Errc::kUnsupported, answers.front().fault);
+  TablesByName tables;
+  for (const ArchiveAnswer& answer : answers) {
+    if (!answer.fault.empty()) session.report.failure(fmt::format("broker {}", answer.broker), answer.fault);
+    TRIBUTARY_ASSIGN(const auto told, answer.as<reports::List<TableFacts>>());
+    for (const TableFacts& one : told.items) {
+      if (!tables.contains(one.topic) || (one.broker && !one.state.empty())) tables[one.topic] = one;
+    }
+  }
+  return tables;
+}
+
+// Its writer knows more than the store, unless it has only just taken the table over.
+TableRow row_of(Session& session, TableFacts written, const TableFacts& stored) {
+  const bool is_taken_over =
+      !written.rows && !stored.state.empty() && (written.state.empty() || stored.state != "stopped");
+  TableRow row{is_taken_over ? stored : written};
+  row.facts.broker = written.broker;
+  row.facts.problem = std::move(written.problem);
+  if (row.facts.written_until > 0 && row.facts.state != "stopped")
+    row.lag_seconds =
+        static_cast<double>(std::max<TimestampMs>(session.now() - row.facts.written_until, 0)) / 1000;
+  if (!row.facts.problem.empty())
+    session.report.failure(fmt::format("table {}", written.topic), row.facts.problem);
+  return row;
+}
+
+}  // namespace
+
+Json to_json(const TableRow& row) {
+  const TableFacts& facts = row.facts;
+  return {{"table", facts.topic},
+          {"kind", text_or_null(facts.kind)},
+          {"state", facts.state},
+          {"rows", or_null(facts.rows)},
+          {"files", or_null(facts.files)},
+          {"size_bytes", or_null(facts.bytes)},
+          {"unparsed", or_null(facts.unparsed)},
+          {"lag_seconds", or_null(row.lag_seconds)},
+          {"complete_until", time_or_null(facts.complete_until)},
+          {"broker", or_null(facts.broker)},
+          {"problem", text_or_null(facts.problem)}};
+}
+
+Json to_json(const DescribedTable& table) {
+  Json json = to_json(table.row), columns = Json::array();
+  for (const auto& [id, name, type] : table.stored.items)
+    columns.push_back({{"id", id}, {"name", name}, {"type", type}});
+  json["location"] = text_or_null(table.stored.location);
+  json["metadata_location"] = text_or_null(table.stored.metadata_location);
+  json["snapshots"] = table.stored.snapshots;
+  json["former_locations"] = table.stored.former_locations;
+  json["columns"] = std::move(columns);
+  return json;
+}
+
+Json to_json(const VerifiedTable& table) {
+  const reports::VerifiedTable& counts = table.counts;
+  return {{"table", table.topic},
+          {"rows", counts.rows},
+          {"matched", counts.matched},
+          {"missing", counts.missing},
+          {"duplicated", counts.duplicated},
+          {"unexpected", counts.unexpected},
+          {"unchecked", counts.unchecked},
+          {"examples", counts.items}};
+}
+
+Json to_json(const DroppedTable& table) { return {{"table", table.topic}, {"rows", or_null(table.rows)}}; }
+
+Result<std::vector<TableRow>> table_list(Session& session, const TableListOptions&) {
+  session.report.begin_footnotes();
+  TRIBUTARY_ASSIGN(TablesByName tables, read_written_tables(session));
+  // While the store fails, the writers' problems say more than another error.
+  const bool is_store_asked =
+      std::ranges::all_of(tables, [](const auto& one) { return one.second.problem.empty(); });
+  if (is_store_asked) {
+    TRIBUTARY_ASSIGN(const auto names, ask_archive(session, reports::kStoredTables));
+    for (const std::string& name : names.items) tables[name].topic = name;
+  }
+  std::vector<TableRow> rows;
+  for (auto& [name, written] : tables) {
+    const auto stored = written.rows || !is_store_asked ? reports::StoredTable()
+                                                        : ask_archive(session, reports::kStoredTable, {name});
+    if (!stored) session.report.failure(fmt::format("table {}", name), stored.error().message);
+    TableRow row = row_of(session, std::move(written), stored ? stored->facts : TableFacts());
+    if (!row.facts.state.empty()) rows.push_back(std::move(row));
+  }
+  if (rows.empty() && !session.report.failed())
+    session.report.footnote("there are no tables; the topic config tributary.table creates one");
+  return rows;
+}
+
+Result<DescribedTable> table_describe(Session& session, const TableOptions& options) {
+  session.report.begin_footnotes();
+  TRIBUTARY_ASSIGN(TablesByName tables, read_written_tables(session));
+  TRIBUTARY_ASSIGN(auto stored, ask_archive(session, reports::kStoredTable, {options.topic}));
+  TableRow row = row_of(session, tables[options.topic], stored.facts);
+  if (row.facts.state.empty()) return no_such_table(options.topic);
+  return DescribedTable{std::move(row), std::move(stored)};
+}
+
+Result<VerifiedTable> table_verify(Session& session, const TableOptions& options) {
+  const reports::TableToVerify asked{options.topic, static_cast<int64_t>(Random::from_system().next() >> 1)};
+  VerifiedTable table{options.topic, {}};
+  do {
+    TRIBUTARY_ASSIGN(table.counts, ask_archive(session, reports::kVerifyTable, asked));
+  } while (!table.counts.is_done && Cluster::pause(Deadline::max()));
+  const reports::VerifiedTable& counts = table.counts;
+  session.report.begin_footnotes();
+  const std::string subject = fmt::format("table {}", options.topic);
+  for (const std::string& example : counts.items) session.report.failure(subject, example);
+  if (counts.unexpected > 0)
+    session.report.failure(subject, fmt::format("{} rows match no committed record", counts.unexpected));
+  if (counts.unchecked > 0)
+    session.report.warn(
+        fmt::format("{} rows were not checked: the archive no longer has their records, or a restore or "
+                    "an unclean election has taken them from the topic",
+                    counts.unchecked));
+  return table;
+}
+
+Result<DroppedTable> table_drop(Session& session, const TableOptions& options) {
+  TRIBUTARY_ASSIGN(const auto names, ask_archive(session, reports::kStoredTables));
+  if (std::ranges::count(names.items, options.topic) == 0) return no_such_table(options.topic);
+  TRIBUTARY_ASSIGN(const auto written, ask_archive(session, reports::kWrittenTables));
+  const auto asks_for_it = [&](const TableFacts& one) { return one.topic == options.topic && !one.broker; };
+  if (std::ranges::any_of(written.items, asks_for_it))
+    return fail(Errc::kInvalidArgument,
+                fmt::format("the topic {0} still asks for this table; first run 'tributary topic "
+                            "alter-config {0} --set tributary.table=none'",
+                            options.topic));
+  // Damaged metadata must not keep a table from being dropped.
+  const auto stored = ask_archive(session, reports::kStoredTable, {options.topic});
+  const DroppedTable dropped{options.topic, stored ? stored->facts.rows : std::nullopt};
+  if (options.dry_run) {
+    session.report.expect_loss();
+    session.report.warn(
+        fmt::format("all files of the table {} would be deleted, including rows whose records the archive no "
+                    "longer has, and former tables of that name",
+                    options.topic));
+    return dropped;
+  }
+  // Each broker is told, because one of them deletes the files.
+  TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, reports::kDropTable.key({options.topic})));
+  if (std::ranges::any_of(answers, [](const ArchiveAnswer& one) { return one.fault.empty(); }))
+    return dropped;
+  return fail(Errc::kUnsupported,
+              fmt::format("cannot drop the table {}: {}", options.topic, answers.front().fault));
+}
+
+}  // namespace tributary::ops
