@@ -31,7 +31,7 @@ store:    ## start MinIO on 127.0.0.1:9000 with the bucket my-backup, to try the
 	@.ci/install minio
 	@$(AS_OWNER) examples/object-store
 
-demo: $(or $(NAME),regions)-demo    ## show it with real records; NAME is regions (the default), secure, streams, queue, archive or platform; OPTIONS=--stay
+demo: $(or $(NAME),regions)-demo    ## show it with real records; NAME is regions (the default), secure, streams, queue, archive, table or platform; OPTIONS=--stay
 
 regions-demo: programs
 	@examples/regions-demo $(OPTIONS)
@@ -49,13 +49,17 @@ archive-demo: programs
 	@.ci/install store
 	@examples/archive-demo
 
+table-demo: programs
+	@.ci/install minio
+	@examples/table-demo
+
 platform-demo: programs
 	@.ci/install platform
 	@$(BUILD) platform_bids
 	@build/python/bin/python tests/system/platform/run $(OPTIONS)
 
 %-demo:
-	@echo "There is no demo $*. NAME is regions, secure, streams, queue, archive or platform." >&2; exit 2
+	@echo "There is no demo $*. NAME is regions, secure, streams, queue, archive, table or platform." >&2; exit 2
 
 ## Build and install
 
@@ -144,5 +148,5 @@ asan tsan:
 	@JOBS=$(JOBS) .ci/unit build/$@
 
 .PHONY: help run cluster store demo programs broker build hardened optimized install package image clean check test lint format suite bench tools suite-tools bench-tools java
-.PHONY: regions-demo secure-demo streams-demo queue-demo archive-demo platform-demo
+.PHONY: regions-demo secure-demo streams-demo queue-demo archive-demo table-demo platform-demo
 .PHONY: asan tsan

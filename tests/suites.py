@@ -176,6 +176,7 @@ GROUPS = {
         script("interop/stores/column-round-trip", 400, needs="foreign"),
         script("interop/stores/hdfs", 700, needs="java store"),
     ],
+    "iceberg": [script("interop/stores/tables", 500, needs="minio"), Suite("table-demo", 400, "examples/table-demo", "minio")],
     "tiered-clients": [
         Suite("tiered", 1800, "CLUSTER=$PWD/tests/interop/tiered-cluster .ci/checks --all --report build/checks-tiered matrix",
               f"{MATRIX} store"),
@@ -294,6 +295,7 @@ MINUTES = {
     "failures": 20, "object-stores": 27, "kafka-data": 11, "kafka-client-tests": 14, "kafka-tool-tests": 29, "kafka-streams-tests": 11,
     "kafka-semantics": 16, "kafka-mixed": 23, "kafka-mixed-secure": 24, "kafka-controllers": 9, "tiered-clients": 11, "observability": 13,
     "helm": 24, "helm-releases": 14, "dcos": 20, "saltstack": 19, "simulators": 7, "injected-bugs": 10,
+    "iceberg": 4,
 }
 
 # Longer forms of suites that the groups run in parts, and tools for developers.
