@@ -5,6 +5,17 @@
 #include <algorithm>
 
 namespace tributary {
+namespace {
+
+// ISA-L 2.30 returns with the upper halves of the vector registers in use. On Intel's processors, the next
+// SSE instruction then takes some hundred cycles.
+void end_wide_vectors() {
+#ifdef __x86_64__
+  if (__builtin_cpu_supports("avx")) asm volatile("vzeroupper");
+#endif
+}
+
+}  // namespace
 
 uint32_t crc32c_extend(uint32_t crc, ByteView data) {
   constexpr size_t kLargestCall = 1 << 30;  // ISA-L takes an int
@@ -14,6 +25,7 @@ uint32_t crc32c_extend(uint32_t crc, ByteView data) {
     crc = ~crc32_iscsi(const_cast<uint8_t*>(data.data()), static_cast<int>(step), ~crc);
     data = data.subspan(step);
   }
+  end_wide_vectors();
   return crc;
 }
 
