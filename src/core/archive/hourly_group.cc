@@ -172,11 +172,12 @@ Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& ad
        piece = timeline.find(piece->until)) {
     const Piece read{piece->object, std::max(piece->from, decision.from),
                      std::min(piece->until, decision.until)};
-    TRIBUTARY_ASSIGN(const auto part, read_segment(store, address, read.object, read.from, read.until));
+    TRIBUTARY_ASSIGN(auto part, read_segment(store, address, read.object, read.from, read.until));
     if (!piece->object.has_txn_index && piece->until <= decision.until)  // it may be lost
       TRIBUTARY_TRY(check_txn_index(store, address.prefix(), timeline, *piece, part.batches, {}));
     TRIBUTARY_ASSIGN(const auto aborted,
                      find_aborted(store, address, timeline, read, part.batches, part.aborted));
+    if (all.batches.empty()) all.batches.swap(part.batches);
     all.batches.insert(all.batches.end(), part.batches.begin(), part.batches.end());
     all.aborted.insert(all.aborted.end(), aborted.begin(), aborted.end());
   }

@@ -26,6 +26,7 @@ void put_numbers(const std::vector<uint16_t>& numbers, size_t count, ByteBuffer&
 ParquetColumn::ParquetColumn(const ParquetSchema::Column& column, BlockCompressor& compressor)
     : column_(column),
       compressor_(compressor),
+      dictionary_(has_lengths()),
       is_in_dictionary_(column.type != ParquetSchema::Type::kBoolean),
       repetitions_(std::bit_width(column.repetition)),
       definitions_(std::bit_width(column.definition)) {}
@@ -48,30 +49,30 @@ void ParquetColumn::put_boolean(ParquetLevels levels, bool value) {
   plain_size_ = plain_.size();
 }
 
+template <typename Number>
+void ParquetColumn::put_fixed(Number value) {
+  if (!put_in_dictionary(std::bit_cast<std::array<uint8_t, sizeof value>>(value)))
+    plain_.append_number(value);
+}
+
 void ParquetColumn::put_number(ParquetLevels levels, int64_t value) {
   begin_value(levels);
   value *= column_.factor;
-  if (column_.type == ParquetSchema::Type::kInt32) {
-    plain_.append_number(static_cast<int32_t>(value));
-  } else {
-    plain_.append_number(value);
-  }
+  column_.type == ParquetSchema::Type::kInt32 ? put_fixed(static_cast<int32_t>(value)) : put_fixed(value);
   chunk_.min = std::min(chunk_.min, value);
   chunk_.max = std::max(chunk_.max, value);
-  end_value();
 }
 
 void ParquetColumn::put_plain(ParquetLevels levels, ByteView value) {
   begin_value(levels);
-  plain_.append(value);
-  end_value();
+  if (!put_in_dictionary(value)) plain_.append(value);
 }
 
 void ParquetColumn::put_bytes(ParquetLevels levels, ByteView value) {
   begin_value(levels);
+  if (put_in_dictionary(value)) return;
   plain_.append_number(static_cast<uint32_t>(value.size()));
   plain_.append(value);
-  end_value();
 }
 
 void ParquetColumn::put_decimal(ParquetLevels levels, ByteView number) {
@@ -84,28 +85,21 @@ void ParquetColumn::put_decimal(ParquetLevels levels, ByteView number) {
   put_plain(levels, ByteView(wide).last(column_.size));
 }
 
-// As long as values go into the dictionary, the new one is alone in `plain_`.
-void ParquetColumn::end_value() {
+bool ParquetColumn::put_in_dictionary(ByteView content) {
   ++values_;
-  if (!is_in_dictionary_) {
-    plain_size_ = plain_.size();
-    return;
-  }
-  plain_size_ += plain_.size();
-  const auto number = dictionary_.find_or_add(plain_.view());
-  if (!number) return leave_dictionary();
-  numbers_.push_back(*number);
-  plain_.clear();
+  plain_size_ += content.size() + (has_lengths() ? sizeof(uint32_t) : 0);
+  if (!is_in_dictionary_) return false;
+  const auto number = dictionary_.find_or_add(content);
+  number ? numbers_.push_back(*number) : leave_dictionary();
+  return number.has_value();
 }
 
 // The page gets the values themselves, and so do the next ones of this row group.
 void ParquetColumn::leave_dictionary() {
-  ByteBuffer earlier;
-  for (const uint16_t number : numbers_) earlier.append(dictionary_.value(number));
-  plain_.prepend(earlier.view());
+  for (const uint16_t number : numbers_) plain_.append(dictionary_.value(number));
   numbers_ = {};
   is_in_dictionary_ = false;
-  if (!has_dictionary_pages_) dictionary_ = {};
+  if (!has_dictionary_pages_) dictionary_ = ParquetDictionary(has_lengths());
 }
 
 size_t ParquetColumn::end_rows() {

@@ -35,7 +35,11 @@ class ParquetColumn {
 
  private:
   void begin_value(ParquetLevels levels);
-  void end_value();
+  template <typename Number>
+  void put_fixed(Number value);
+  // Returns false if the value belongs into `plain_` instead.
+  bool put_in_dictionary(ByteView content);
+  bool has_lengths() const { return column_.type == ParquetSchema::Type::kByteArray; }
   void leave_dictionary();
   void end_page();
   std::vector<uint8_t> compress(ParquetPage page, ByteView content);

@@ -9,9 +9,12 @@ namespace tributary::formats {
 
 class ParquetDictionary {
  public:
-  // Returns the number of a value, which may be new; null: there is no room for it. `value` has Parquet's
-  // PLAIN encoding, as all values here.
-  std::optional<uint16_t> find_or_add(ByteView value);
+  // With `has_lengths`, the PLAIN encoding of a value begins with its length.
+  explicit ParquetDictionary(bool has_lengths) : skipped_(has_lengths ? sizeof(uint32_t) : 0) {}
+
+  // Returns the number of a value, which may be new; null: there is no room for it. `content` has no length.
+  std::optional<uint16_t> find_or_add(ByteView content);
+  // These two have Parquet's PLAIN encoding.
   ByteView value(uint16_t number) const {
     const size_t begin = number == 0 ? 0 : ends_[number - 1];
     return ByteView(values_).subspan(begin, ends_[number] - begin);
@@ -23,10 +26,12 @@ class ParquetDictionary {
   }
 
  private:
+  ByteView content_of(uint16_t number) const { return value(number).subspan(skipped_); }
   // Returns the slot that has the value, or the free one where it belongs.
-  uint16_t& slot_of(ByteView value);
+  uint16_t& slot_of(ByteView content);
   void grow();
 
+  size_t skipped_;
   std::vector<uint8_t> values_;
   std::vector<uint32_t> ends_;   // where each value ends
   uint16_t last_ = 0;            // the number that was returned last, as many values come in a row
