@@ -223,6 +223,7 @@ class Partition {
   bool is_blocked = false;     // and that nobody may write, because another cluster takes or has taken over
   bool may_fail_back = false;  // and that another cluster may have taken over, whether or not it is blocked
   bool is_being_cut = false;   // and that a failback is truncating the log
+  bool is_exported = false;    // and that a table or hourly files need each record, also a superseded one
   Offset refilled_end = -1;    // and that a consumer up to this offset must wait until a failback has ended
   // A failback empties a compacted log, and copies it again in new epochs. For consumers, the epochs up to
   // `epoch` still reach to `end_offset`, because the records below it are the same.

@@ -209,8 +209,11 @@ void ShardArchive::update_upload(replica::Partition& partition) {
   } else {
     not_uploaded_.erase(key_of(partition));
   }
-  // A pass that began before the topic was archived would remove tombstones behind the uploads.
-  if (is_archived && partition.tombstones_kept_from() == INT64_MAX) partition.log().cancel_cleaning();
+  const bool was_exported = std::exchange(
+      partition.is_exported, hourly_.has(topic) || tables_.kind_of(topic) == table::Kind::kRecords);
+  // A pass that began before would remove tombstones or records behind the uploads.
+  if (is_archived && (partition.tombstones_kept_from() == INT64_MAX || partition.is_exported > was_exported))
+    partition.log().cancel_cleaning();
   if (!partition.is_leader() || !is_archived) {
     end_upload(partition);
     partition.keep_tombstones_for_archive(is_archived ? std::optional<Offset>(0) : std::nullopt);
