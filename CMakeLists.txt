@@ -76,7 +76,7 @@ tributary_room(stores/s3 COLD LINKS tributary_cloud pugixml)
 tributary_room(stores/azure COLD LINKS tributary_cloud pugixml)
 tributary_room(stores/gcs COLD LINKS tributary_s3)
 tributary_room(stores/hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_json)
-tributary_room(stores COLD LINKS tributary_archive tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
+tributary_room(stores COLD LINKS tributary_table tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
 
 tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators share_state groups transactions
                               replication activity telemetry schemas links archive tables shares declarations api

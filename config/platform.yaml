@@ -71,7 +71,7 @@ kinds:
     archive:
       hourly: {topics: '${ARCHIVE_BUCKET:+bids|.*[.](orders|payments)}', format: parquet, layout: hive}
     topics:
-      bids: {partitions: 6}
+      bids: {partitions: 6}  # with a bucket, `config: {tributary.table: records}` keeps an Iceberg table of it
     users: [billing]
     acls:
       - {principal: 'User:billing', operations: [read], topic: '*'}

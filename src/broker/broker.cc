@@ -94,7 +94,7 @@ Status Broker::Impl::open_services() {
   services.transactions.open(directories.metadata_id);
   services.schemas.open();
   services.links.start();
-  return services.archive.open(options).map([this] { services.tables.open(values); });
+  return services.archive.open(options).map([this] { services.tables.open(options); });
 }
 
 Status Broker::Impl::start_services(const control::ImagePtr& image) {

@@ -1,5 +1,6 @@
 // What the admin port asks a broker.
 #include <future>
+#include "archive/archive_cache.h"
 #include "broker_impl.h"
 #include "cluster/standing.h"
 #include "metrics.h"
@@ -8,19 +9,46 @@
 
 namespace tributary::broker {
 
+namespace {
+
+// A call to the store repeats its request for a minute, and the admin port has few threads.
+template <typename Item>
+Result<Item> await_store(ArchiveCache& cache, std::function<Result<Item>()> read) {
+  constexpr int kSecondsIfFailing = 3, kMostSeconds = 15;
+  const auto answer = std::make_shared<std::promise<Result<Item>>>();
+  auto future = answer->get_future();
+  cache.run([read = std::move(read), awaited = std::weak_ptr(answer)] {
+    if (const auto promise = awaited.lock()) promise->set_value(read());
+  });
+  for (int waited = 1; future.wait_for(std::chrono::seconds(1)) != std::future_status::ready; ++waited) {
+    if (waited >= (cache.store().delay().empty() ? kMostSeconds : kSecondsIfFailing))
+      return tl::unexpected(cache.silence());
+  }
+  return future.get();
+}
+
+Result<Broker::TableVersion> read_newest_version(const table::Place& place) {
+  TRIBUTARY_ASSIGN(table::Head head, table::read_head(place));
+  if (head.text.empty()) return fail(Errc::kNotFound, fmt::format("there is no table {}", place.topic));
+  TRIBUTARY_ASSIGN(const std::string root, place.store.url());
+  return Broker::TableVersion{root + place.version_key(head.version), std::move(head.text)};
+}
+
+}  // namespace
+
 NodeId Broker::node_id() const { return impl_->node.node_id; }
 
 Result<std::vector<std::string>> Broker::list_tables() const {
-  archive::ObjectStore* store = impl_->services.archive.store.get();
-  return store != nullptr ? table::list_tables(*store, impl_->node.cluster_id) : std::vector<std::string>();
+  const ArchiveService& archive = impl_->services.archive;
+  if (!archive.store) return std::vector<std::string>();
+  return await_store<std::vector<std::string>>(
+      *archive.cache, [&archive] { return table::list_tables(*archive.store, archive.node.cluster_id); });
 }
 
 Result<Broker::TableVersion> Broker::load_table(const std::string& topic) const {
   TRIBUTARY_ASSIGN(const table::Place place, impl_->services.tables.place_of(topic));
-  TRIBUTARY_ASSIGN(table::Head head, table::read_head(place));
-  if (head.text.empty()) return fail(Errc::kNotFound, fmt::format("there is no table {}", topic));
-  TRIBUTARY_ASSIGN(const std::string root, place.store.url());
-  return TableVersion{root + place.version_key(head.version), std::move(head.text)};
+  return await_store<TableVersion>(*impl_->services.archive.cache,
+                                   [place] { return read_newest_version(place); });
 }
 
 bool Broker::ready() const {

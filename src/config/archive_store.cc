@@ -78,6 +78,39 @@ void check_time_zone(const Values& values, std::vector<Complaint>& found) {
                    kSetting, name)});
 }
 
+void check_table_catalog(const Values& values, bool has_store, std::vector<Complaint>& found) {
+  const auto name_of = [](std::string_view end) {
+    return std::ranges::find(broker_settings(), fmt::format("tributary.table.catalog.{}", end),
+                             &Setting::name)
+        ->name;
+  };
+  const auto has = [&](std::string_view end) { return !values.get_string(name_of(end)).empty(); };
+  const auto require = [&](bool is_right, std::string_view end, std::string_view fault) {
+    if (!is_right) found.push_back({name_of(end), fmt::format("{}: {}", name_of(end), fault)});
+  };
+  const auto expect = [&](std::string_view end, const std::string& pattern, std::string_view wanted) {
+    require(re2::RE2::FullMatch(values.get_string(name_of(end)), pattern), end,
+            fmt::format("expected {}", wanted));
+  };
+  const std::string origin = R"(https?://(\[[0-9a-fA-F:.]+\]|[\w.-]+)(:\d{1,5})?)";
+  expect("url", fmt::format(R"(({}(/[\w.~%/-]*)?)?)", origin), "http(s)://host[:port][/path]");
+  require(!re2::RE2::PartialMatch(values.get_string(name_of("url")), "/v1/?$"), "url",
+          "give the URL without /v1");
+  expect("token.url", fmt::format(R"(({}(/[!"$-~]*)?)?)", origin), "http(s)://host[:port][/path]");
+  expect("namespace", R"([^.\x00-\x1f]+(\.[^.\x00-\x1f]+)*)", "a name, or several with dots between them");
+  expect("token", "[!-~]*", "only the token, without spaces");
+  require(!has("url") || has_store, "url",
+          fmt::format("tables need an archive; set {}", kAnyArchiveStoreSetting));
+  for (const std::string_view end : {"ca.file", "client.id", "namespace", "token", "warehouse"})
+    require(!values.is_set(name_of(end)) || has("url"), end, "it needs tributary.table.catalog.url");
+  for (const std::string_view end : {"client.secret", "scope", "token.url"})
+    require(!values.is_set(name_of(end)) || has("client.id"), end,
+            "it needs tributary.table.catalog.client.id");
+  require(!has("client.id") || has("client.secret"), "client.id",
+          "it needs tributary.table.catalog.client.secret");
+  require(!has("client.id") || !has("token"), "token", "set either a token or a client, not both");
+}
+
 }  // namespace
 
 std::string_view archive_store_kind(const Values& values) {
@@ -101,6 +134,7 @@ std::vector<Complaint> check_archive_store(const Values& values) {
                first, setting)});
   }
   if (!first.empty()) check_time_zone(values, found);
+  check_table_catalog(values, !first.empty(), found);
   return found;
 }
 

@@ -35,6 +35,7 @@
 #include "tributary/config/resolve.h"
 #include "tributary/stores/archive_store.h"
 #include "tributary/stores/hourly_store.h"
+#include "tributary/stores/table_catalog.h"
 
 namespace tributary {
 namespace {
@@ -127,6 +128,10 @@ void choose_stores(const config::Values& values, broker::BrokerOptions& options)
   if (!values.get_list("tributary.archive.hourly.hdfs.urls").empty())
     options.open_hourly_store = [&values](NodeId node, const auto& cancelled) {
       return stores::open_hdfs(values, node, cancelled);
+    };
+  if (!values.get_string("tributary.table.catalog.url").empty())
+    options.open_table_catalog = [&values](const auto& cancelled) {
+      return stores::open_table_catalog(values, cancelled);
     };
 }
 

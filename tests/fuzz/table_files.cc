@@ -1,5 +1,7 @@
 // The files of a table may hold any bytes: they are read or refused, never a crash. Random bytes are seldom a
 // file, so the input also becomes the rows of a manifest, and overwrites a part of a good data file.
+// An outside catalog responds with it too.
+#include "core/table/publication.h"
 #include "core/table/row_encoder.h"
 #include "tributary/formats/avro_container.h"
 
@@ -27,6 +29,7 @@ std::vector<uint8_t> good_data_file(formats::TableFormat& format) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   (void)table::parse_metadata(as_text({data, size}));
+  (void)table::read_published(std::string(as_text({data, size})));
   const std::vector<uint8_t> rows[] = {{data, data + size}};
   const std::vector<uint8_t> manifest = formats::write_avro_file("m", "", {}, rows);
   (void)table::read_manifest(manifest);

@@ -17,6 +17,7 @@
 #include "tributary/security/principal.h"
 #include "tributary/security/rule.h"
 #include "tributary/storage/file_system.h"
+#include "tributary/table/outside_catalog.h"
 
 namespace tributary::config {
 struct Declarations;
@@ -47,6 +48,9 @@ struct BrokerOptions {
   // The same for hourly files of the node. Null: the archive has them.
   std::function<std::unique_ptr<archive::FileStore>(NodeId node, const std::atomic<bool>& cancelled)>
       open_hourly_store = nullptr;
+  // The same for the catalog in which the tables are published. Null: there is none.
+  std::function<std::unique_ptr<table::OutsideCatalog>(const std::atomic<bool>& cancelled)>
+      open_table_catalog = nullptr;
   std::shared_ptr<const config::Declarations> declarations = nullptr;
   // Loads and checks the configuration as a start does, on a thread of the broker. Null: it has no files.
   std::function<config::LoadResult(const config::Surroundings&)> load_files = nullptr;
@@ -113,8 +117,8 @@ class Broker {
                                             security::AclOperation operation, security::AclResourceType type,
                                             const std::optional<std::string>& name) const;
 
-  // For the Iceberg catalog, only while serving. Both wait for the store, and fail with kNotFound if there is
-  // no such table.
+  // For the Iceberg catalog, only while serving. Both wait for the store, but only for seconds if it fails.
+  // They fail with kNotFound if there is no such table.
   Result<std::vector<std::string>> list_tables() const;
   struct TableVersion {
     std::string location, metadata;

@@ -21,7 +21,7 @@ inline constexpr Question<NoArguments, List<ArchivedPartition>> kArchivedPartiti
 
 struct TableFacts {
   std::string topic, kind;
-  std::string state;  // starting, backfilling, following or stopped; empty if there is no table
+  std::string state;  // starting, backfilling, following, stalled or stopped; empty if there is no table
   std::optional<int64_t> rows = {}, files = {}, bytes = {}, unparsed = {};
   TimestampMs written_until = 0, complete_until = 0;  // 0: not known
   std::optional<int32_t> broker = {};                 // that writes it
@@ -72,10 +72,11 @@ struct TableToVerify {
 struct VerifiedTable : List<std::string> {  // the items are examples of faults
   bool is_done = false;
   int64_t rows = 0, matched = 0, missing = 0, duplicated = 0, unexpected = 0, unchecked = 0;
+  std::string delay = {};  // until it is done: why requests to the store fail, if they do
 
   void fields(auto& f) {
     List::fields(f), f("done", is_done, "rows", rows, "matched", matched, "missing", missing);
-    f("duplicated", duplicated, "unexpected", unexpected, "unchecked", unchecked);
+    f("duplicated", duplicated, "unexpected", unexpected, "unchecked", unchecked, "delay", delay);
   }
 };
 inline constexpr Question<TableToVerify, VerifiedTable> kVerifyTable{kTableQuestion, "verify"};

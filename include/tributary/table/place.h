@@ -36,10 +36,16 @@ Result<Head> read_head(const Place& place, int64_t known = 0);
 // Fails with kNotFound if there is no table.
 Result<Metadata> parse_head(const Place& place, const Head& head);
 
+// Returns the keys of the last metadata files of the tables that have lost this name.
+Result<std::vector<std::string>> find_former_tables(const Place& place, const std::string& current_uuid,
+                                                    size_t most);
+
 // Takes the table from the catalog, whatever state its metadata is in. Its writer then deletes the files.
 Status drop_table(const Place& place);
 // Deletes all that was written for the versions before `dropped`.
 Status purge_table(const Place& place, int64_t dropped);
+// The last step: deletes its name, and the files without which an outside catalog cannot even drop it.
+Status forget_table(const Place& place, int64_t dropped);
 // Deletes the objects below `prefix` that were written for a version up to this one, and are not in use.
 Status remove_files(const Place& place, const std::string& prefix, int64_t version,
                     const std::function<bool(const std::string& key)>& is_in_use);

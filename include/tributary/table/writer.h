@@ -4,12 +4,14 @@
 #pragma once
 #include "tributary/archive/segment_object.h"
 #include "tributary/schema/catalog.h"
+#include "tributary/table/outside_catalog.h"
 #include "tributary/table/table.h"
 
 namespace tributary::table {
 
 struct WriterOptions {
   schema::Catalog* catalog = nullptr;  // null: there is no registry
+  OutsideCatalog* outside = nullptr;   // null: the tables are not published
   // Returns the schema of a topic's JSON values, or null if it has none.
   std::function<Result<std::optional<formats::ValueSchema>>(const std::string& topic)> schema_of =
       [](const std::string&) { return std::nullopt; };
@@ -47,6 +49,7 @@ class Writer {
   struct Outcome {
     Status status = {};
     bool has_more = false;  // the next turn should follow at once
+    bool follows = false;   // new rows are committed, whatever else has failed
   };
   Outcome take_turn(const Demand& demand, TimestampMs now);
 
@@ -58,12 +61,16 @@ class Writer {
   TimestampMs complete_until() const;
 
  private:
+  Status refresh();
   Result<bool> follow(const Demand& demand);
   Result<bool> follow_deleted(const Demand& demand);
   Result<bool> begin(const Demand& demand);
   Result<bool> export_records(const Demand& demand);
   Status stop();
   Status list_name();
+  Status publish();
+  bool is_published() const { return options_.outside == nullptr || published_ == table_.version(); }
+  Status purge();
   Result<bool> maintain();
   Status commit(Metadata next);
   CommitTerms terms() { return {random_, now_, options_.retention_ms}; }
@@ -76,9 +83,9 @@ class Writer {
   std::unique_ptr<Backlog> backlog_;  // null: the archive has not been looked at
   TimestampMs written_until_ = 0, complete_until_ = 0;
   std::optional<TimestampMs> deleted_since_;
-  bool is_listed_ = false;  // see Place::name_key()
-  int64_t purged_ = 0;
-  Status maintenance_;  // the last outcome
+  bool is_listed_ = false;              // see Place::name_key()
+  int64_t purged_ = 0, published_ = 0;  // versions
+  Status maintenance_;                  // the last outcome
   TimestampMs maintain_from_ = 0;
 };
 

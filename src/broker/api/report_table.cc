@@ -85,7 +85,7 @@ Right right_for_question(std::string_view question) {
 }
 
 void tell_of_tables(Shard& shard, std::string_view question, reports::TakeParts done) {
-  answer_table_question(shard.services().tables, std::string(question), done);
+  answer_table_question(shard, shard.services().tables, std::string(question), done);
 }
 
 Right right_for_tables(std::string_view question) {

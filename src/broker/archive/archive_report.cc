@@ -56,14 +56,6 @@ void report_status(Shard& shard, const std::string&, reports::TakeParts done) {
       [&shard, once = within(shard, kFirstCheckWait, report)](const auto&) { shard.post(once); });
 }
 
-reports::TakeParts with_slow_report(Shard& shard, reports::TakeParts done) {
-  const auto report = std::make_shared<SlowReport>(shard, std::move(done));
-  report->look_after(kStoreWait);
-  return [&shard, report](reports::Parts parts) {
-    shard.post([report, parts = std::move(parts)]() mutable { report->answer(std::move(parts)); });
-  };
-}
-
 void report_contents(Shard& shard, const std::string& path, reports::TakeParts done) {
   auto& service = shard.archive().service();
   service.cache->run([&service, path, answer = with_slow_report(shard, std::move(done))] {
@@ -88,6 +80,14 @@ void on_first_shard(Shard& here, decltype(report_status)* report, std::string_vi
 }
 
 }  // namespace
+
+reports::TakeParts with_slow_report(Shard& shard, reports::TakeParts done) {
+  const auto report = std::make_shared<SlowReport>(shard, std::move(done));
+  report->look_after(kStoreWait);
+  return [&shard, report](reports::Parts parts) {
+    shard.post([report, parts = std::move(parts)]() mutable { report->answer(std::move(parts)); });
+  };
+}
 
 void ask_archive_status(Shard& shard, std::string_view, reports::TakeParts done) {
   on_first_shard(shard, report_status, {}, std::move(done));

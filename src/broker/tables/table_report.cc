@@ -3,13 +3,14 @@
 #include <spdlog/spdlog.h>
 
 #include "archive/archive_cache.h"
+#include "archive/archive_report.h"
 #include "archive/archive_status.h"
 #include "archive/hold_watch.h"
 #include "archive/shard_archive.h"
 #include "tables/table_checks.h"
 #include "tables/table_writers.h"
-#include "tributary/archive/topic_manifest.h"
 #include "tributary/config/archive_store.h"
+#include "tributary/control/protected_topics.h"
 
 namespace tributary::broker {
 
@@ -33,16 +34,15 @@ void tell_archived_partitions(TableService& tables, const std::string&, const re
   });
 }
 
-// Calls `tell` on the first shard.
-void with_table_topics(TableService& tables, std::function<void(const TableTopics&)> tell) {
+void on_first_table_shard(TableService& tables, std::function<void(Shard&)> tell) {
   Shard& shard = *tables.archive.node.shards[0];
-  shard.post([&shard, tell = std::move(tell)] { tell(shard.archive().tables()); });
+  shard.post([&shard, tell = std::move(tell)] { tell(shard); });
 }
 
 void tell_written_tables(TableService& tables, const std::string&, const reports::TakeParts& done) {
-  with_table_topics(tables, [&tables, done](const TableTopics& topics) {
+  on_first_table_shard(tables, [&tables, done](Shard& shard) {
     reports::List<reports::TableFacts> all{tables.writers->facts()};
-    for (const auto& [topic, kind] : topics.all())
+    for (const auto& [topic, kind] : shard.archive().tables().all())
       all.items.push_back({topic, std::string(name_of(kind)), "starting"});
     done(in_parts(std::move(all)));
   });
@@ -53,7 +53,11 @@ void tell_verification(TableService& tables, const std::string& question, const 
   if (const auto place = tables.place_of(topic); !place)
     return done(reports::as_fault(place.error().message));
   const auto ended = tables.checks->poll(topic, token);
-  if (!ended) return done(in_parts(reports::VerifiedTable{}));
+  if (!ended) {
+    reports::VerifiedTable running;
+    running.delay = tables.archive.store->delay();
+    return done(in_parts(running));
+  }
   if (!*ended) return done(reports::as_fault(ended->error().message));
   const table::Verification& one = **ended;
   done(in_parts(reports::VerifiedTable{{one.examples},
@@ -107,11 +111,8 @@ Result<reports::Parts> stored_table(TableService& tables, const std::string& que
   stored.snapshots = std::ssize(metadata.snapshots);
   add_table_columns(metadata.fields(), "", stored.items);
   reports::Parts parts = in_parts(stored, stored.items);
-  TRIBUTARY_ASSIGN(const auto folders, archive::list_names(place.store, place.folder()));
-  for (const std::string& folder : folders) {
-    if (folder != "metadata" && folder != metadata.uuid && stored.former_locations.size() < kMostFormerTables)
-      stored.former_locations.push_back(root + place.folder() + folder);
-  }
+  TRIBUTARY_ASSIGN(const auto former, table::find_former_tables(place, metadata.uuid, kMostFormerTables));
+  for (const std::string& key : former) stored.former_locations.push_back(root + key);
   parts.push_back(to_text(stored));
   return parts;
 }
@@ -126,27 +127,32 @@ Result<reports::Parts> drop_stored_table(TableService& tables, const std::string
 }
 
 void tell_dropped(TableService& tables, const std::string& question, const reports::TakeParts& done) {
-  with_table_topics(tables, [&tables, question, done](const TableTopics& topics) {
-    if (!topics.kind_of(reports::kDropTable.read(question).topic))
-      return tell_from_store<drop_stored_table>(tables, question, done);
-    done(reports::as_fault("its topic still asks for a table; set tributary.table=none first"));
+  on_first_table_shard(tables, [&tables, question, done](Shard& shard) {
+    const std::string topic = reports::kDropTable.read(question).topic;
+    if (shard.archive().tables().kind_of(topic))
+      return done(reports::as_fault("its topic still asks for a table; set tributary.table=none first"));
+    if (control::is_protected(topic, shard.image()->find_config(control::ResourceType::kTopic, topic)))
+      return done(reports::as_fault("its topic is protected; set tributary.protected=false for it first"));
+    tell_from_store<drop_stored_table>(tables, question, done);
   });
 }
 
 struct TableQuestion {
   std::string_view name;
   void (*answer)(TableService&, const std::string&, const reports::TakeParts&);
+  bool needs_store = false;
 };
-constexpr TableQuestion kTableQuestions[] = {{reports::kArchivedPartitions.ask, tell_archived_partitions},
-                                             {reports::kWrittenTables.ask, tell_written_tables},
-                                             {reports::kStoredTables.ask, tell_from_store<stored_tables>},
-                                             {reports::kStoredTable.ask, tell_from_store<stored_table>},
-                                             {reports::kVerifyTable.ask, tell_verification},
-                                             {reports::kDropTable.ask, tell_dropped}};
+constexpr TableQuestion kTableQuestions[] = {
+    {reports::kArchivedPartitions.ask, tell_archived_partitions},
+    {reports::kWrittenTables.ask, tell_written_tables},
+    {reports::kStoredTables.ask, tell_from_store<stored_tables>, true},
+    {reports::kStoredTable.ask, tell_from_store<stored_table>, true},
+    {reports::kVerifyTable.ask, tell_verification},
+    {reports::kDropTable.ask, tell_dropped}};
 
 }  // namespace
 
-void answer_table_question(TableService& tables, const std::string& question,
+void answer_table_question(Shard& shard, TableService& tables, const std::string& question,
                            const reports::TakeParts& done) {
   if (!tables.writers)
     return done(
@@ -154,7 +160,7 @@ void answer_table_question(TableService& tables, const std::string& question,
   const auto* known = std::ranges::find(kTableQuestions, reports::understood<reports::Asking<>>(question).ask,
                                         &TableQuestion::name);
   if (known == std::end(kTableQuestions)) return done(reports::as_fault(reports::kUnknownQuestion));
-  known->answer(tables, question, done);
+  known->answer(tables, question, known->needs_store ? with_slow_report(shard, done) : done);
 }
 
 bool changes_table(std::string_view question) {

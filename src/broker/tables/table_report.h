@@ -5,8 +5,9 @@
 
 namespace tributary::broker {
 
-// Calls `done` once, on any thread.
-void answer_table_question(TableService& tables, const std::string& question, const reports::TakeParts& done);
+// Runs on `shard`, and calls `done` once, on any thread.
+void answer_table_question(Shard& shard, TableService& tables, const std::string& question,
+                           const reports::TakeParts& done);
 bool changes_table(std::string_view question);
 
 }  // namespace tributary::broker

@@ -2,6 +2,7 @@
 
 #include "tables/table_checks.h"
 #include "tables/table_writers.h"
+#include "tributary/broker/broker.h"
 #include "tributary/control/topic_names.h"
 
 namespace tributary::broker {
@@ -9,9 +10,10 @@ namespace tributary::broker {
 TableService::TableService(ArchiveService& archive_service) : archive(archive_service) {}
 TableService::~TableService() = default;
 
-void TableService::open(const config::Values& values) {
+void TableService::open(const BrokerOptions& options) {
   if (!archive.store) return;
-  writers = std::make_unique<TableWriters>(archive, values);
+  if (options.open_table_catalog) outside = options.open_table_catalog(archive.cancelled);
+  writers = std::make_unique<TableWriters>(archive, *options.values, outside.get());
   checks = std::make_unique<TableChecks>(archive, writers->options().batch_limit);
 }
 

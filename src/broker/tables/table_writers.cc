@@ -2,6 +2,7 @@
 
 #include "archive/hold_watch.h"
 #include "archive/hourly_writer.h"
+#include "archive/shard_archive.h"
 #include "archive/store_watch.h"
 
 namespace tributary::broker {
@@ -9,13 +10,18 @@ namespace tributary::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kTableChangeDelay{200};  // changes that follow each other share a round
-constexpr std::chrono::milliseconds kStartingPause{2'000};
+constexpr std::chrono::milliseconds kStartingPause{2'000}, kLongTurn{5'000};
 constexpr int kRoundsBeforeSearch = 10;
 // A broker dies or another writer commits first: the next turn usually succeeds.
 constexpr int kFailuresOfProblem = 2;
 // Scattered updates rewrite most files of a table of the latest rows. It gets a quarter of a thread.
 constexpr int64_t kRestOfLatest = 3;
 constexpr size_t kLongestTableProblem = 1'500;
+
+bool is_table_for(const table::Table& table, const table::Demand& demand) {
+  return table.exists() && !table.metadata().is_stopped && table.metadata().topic_id == demand.topic_id &&
+         table.metadata().kind == demand.kind.value_or(table.metadata().kind);
+}
 
 }  // namespace
 
@@ -40,7 +46,8 @@ TableWriters::Task::Task(ArchiveService& service, const std::string& name,
       writer({*service.store, service.node.cluster_id, name}, options, Random::from_system()),
       problem(service.problems, ArchiveTrouble::kTable) {}
 
-TableWriters::TableWriters(ArchiveService& service, const config::Values& values)
+TableWriters::TableWriters(ArchiveService& service, const config::Values& values,
+                           table::OutsideCatalog* outside)
     : service_(service),
       survey_(service),
       finding_(service.pool, [this] { find_stored_tables(); }),
@@ -50,6 +57,7 @@ TableWriters::TableWriters(ArchiveService& service, const config::Values& values
           static_cast<size_t>(values.get_int("tributary.table.threads"))) {
   const archive::HourlyTarget& hourly = service.hourly_writer->target();
   options_.catalog = node_.schemas.asking;
+  options_.outside = outside;
   options_.schema_of = hourly.schema_of;
   options_.retention_ms = values.get_long("tributary.table.snapshot.retention.ms");
   options_.batch_limit = hourly.options.batch_limit;
@@ -63,7 +71,46 @@ void TableWriters::observe(const control::Image& image, bool has_other_tables) {
   const bool has_other_writers = std::exchange(active_brokers_, active) != active;
   if (has_other_writers && std::ranges::count(active, node_.node_id) > 0)
     finding_.run_after(kRoundsBeforeSearch * interval());
+  if (has_other_tables) note_requests(image);
   if (has_other_writers || has_other_tables) rounds_.run_after(kTableChangeDelay);
+}
+
+// A broker that is catching up sees old requests, whose tables may have been dropped.
+void TableWriters::note_requests(const control::Image& image) {
+  const auto before = std::exchange(kinds_, node_.shards[0]->archive().tables().all());
+  if (!service_.cluster.may_lead(node_.clock.monotonic_ns())) return;
+  const Lock lock(mutex_);
+  for (const auto& [name, kind] : kinds_) {
+    const auto known = before.find(name);
+    const control::TopicPtr topic = image.find_topic(name);
+    if (topic && (known == before.end() || known->second != kind) &&
+        writer_of_table(name, image) == node_.node_id)
+      requests_.try_emplace(name, topic->id, kind);
+  }
+}
+
+// The last uploads of a deleted topic may never come, and its successor waits meanwhile.
+void TableWriters::put_request_first(const std::string& topic, table::Demand& demand) {
+  const auto found = requests_.find(topic);
+  if (found == requests_.end()) return;
+  Request& request = found->second;
+  if (demand.topic_id == request.topic_id) {
+    demand.kind ? void(request.kind = *demand.kind) : void(requests_.erase(found));
+    return;
+  }
+  const int64_t now_ns = node_.clock.monotonic_ns();
+  request.deleted_ns = request.deleted_ns.value_or(now_ns);
+  if (std::chrono::nanoseconds(now_ns - *request.deleted_ns) > 2 * kLongestTableInterval)
+    return void(requests_.erase(found));
+  demand = {request.topic_id, request.kind};
+}
+
+// Returns whether the table of a deleted topic has just begun.
+bool TableWriters::end_request(const Task& task, const table::Demand& demand, const Status& status) {
+  const auto found = requests_.find(task.topic);
+  if (found == requests_.end() || found->second.topic_id != demand.topic_id) return false;
+  if (!status && found->second.deleted_ns) found->second.deleted_ns = node_.clock.monotonic_ns();
+  return is_table_for(task.writer.table(), demand) && requests_.extract(found).mapped().deleted_ns;
 }
 
 std::chrono::milliseconds TableWriters::interval() const {
@@ -89,11 +136,17 @@ void TableWriters::begin_round() {
   const std::set<std::string> woken = std::exchange(woken_, {});
   std::set<std::string> known = woken;
   for (const auto& [topic, task] : tasks_) known.insert(topic);
+  const auto surveyed = requests_;
+  for (const auto& [topic, request] : surveyed) known.insert(topic);
   lock.unlock();
   const int64_t began_ns = node_.clock.monotonic_ns();
   TableSurvey::Found found = survey_.take(known);
   const auto taken = std::chrono::milliseconds((node_.clock.monotonic_ns() - began_ns) / 1'000'000);
   lock.lock();
+  for (const auto& [topic, request] : surveyed) {
+    const auto own = found.demands.find(topic);
+    own != found.demands.end() ? put_request_first(topic, own->second) : void(requests_.erase(topic));
+  }
   assign(std::move(found.demands), woken);
   if (!tasks_.empty()) rounds_.run_after(interval() - std::min(taken, interval() / 2));
   if (!turns_.empty()) writing_.run_now();
@@ -109,11 +162,16 @@ void TableWriters::assign(std::map<std::string, table::Demand> demands, const st
     task->demand = std::move(demand);
     if (task->facts.topic.empty()) task->facts.topic = topic;
     if (node_.clock.monotonic_ns() >= task->rests_until_ns && !std::exchange(task->has_turn, true))
-      turns_.push_back(task);
+      enqueue(task);
     assigned.emplace(topic, task);
   }
   tasks_ = std::move(assigned);
   std::erase_if(turns_, [&](const TaskPtr& task) { return !demands.contains(task->topic); });
+}
+
+void TableWriters::enqueue(const TaskPtr& task) {
+  task->has_turn_since_ns = node_.clock.monotonic_ns();
+  turns_.push_back(task);
 }
 
 void TableWriters::take_turn() {
@@ -128,15 +186,16 @@ void TableWriters::take_turn() {
   const int64_t began_ns = node_.clock.monotonic_ns();
   const table::Writer::Outcome outcome = write(*task, demand);
   const int64_t ended_ns = node_.clock.monotonic_ns();
-  reports::TableFacts facts = describe(*task, demand, outcome.status);
+  reports::TableFacts facts = describe(*task, demand, outcome);
 
   lock.lock();
   task->facts = std::move(facts);
+  if (end_request(*task, demand, outcome.status)) rounds_.run_after(kTableChangeDelay);
   task->is_at_rest = outcome.status && task->writer.is_at_rest();
   const auto current = tasks_.find(task->topic);
   task->has_turn = outcome.has_more && current != tasks_.end() && current->second == task;
   if (task->has_turn) {
-    turns_.push_back(task);
+    enqueue(task);
     return writing_.run_now();
   }
   if (outcome.status && demand.kind == table::Kind::kLatest)
@@ -171,10 +230,9 @@ table::Writer::Outcome TableWriters::write(Task& task, const table::Demand& dema
 }
 
 reports::TableFacts TableWriters::describe(const Task& task, const table::Demand& demand,
-                                           const Status& status) const {
+                                           const table::Writer::Outcome& outcome) const {
   const table::Table& table = task.writer.table();
-  const bool is_wanted_table =
-      table.exists() && !table.metadata().is_stopped && table.metadata().topic_id == demand.topic_id;
+  const bool is_wanted_table = is_table_for(table, demand);
   reports::TableFacts facts{task.topic, "", ""};
   if (demand.kind && !is_wanted_table) {
     facts = {task.topic, std::string(name_of(*demand.kind)), "starting"};
@@ -185,16 +243,25 @@ reports::TableFacts TableWriters::describe(const Task& task, const table::Demand
     if (!table.metadata().is_stopped && facts.written_until > 0) facts.state = "following";
   }
   facts.broker = raw(node_.node_id);
-  if (task.failures >= kFailuresOfProblem)
-    facts.problem = status.error().message.substr(0, kLongestTableProblem);
+  if (task.failures < kFailuresOfProblem) return facts;
+  facts.problem = outcome.status.error().message.substr(0, kLongestTableProblem);
+  if (is_wanted_table && !outcome.follows) facts.state = "stalled";
   return facts;
 }
 
+// A call to the store repeats its request for a minute before the turn fails.
 std::vector<reports::TableFacts> TableWriters::facts() const {
+  const std::string delay = service_.store->delay();
+  const int64_t late_ns = node_.clock.monotonic_ns() - std::chrono::nanoseconds(kLongTurn).count();
   const Lock lock(mutex_);
   std::vector<reports::TableFacts> all;
-  for (const auto& [topic, task] : tasks_)
-    if (task->facts.broker) all.push_back(task->facts);
+  for (const auto& [topic, task] : tasks_) {
+    if (!task->facts.broker) continue;
+    reports::TableFacts& facts = all.emplace_back(task->facts);
+    if (delay.empty() || !task->has_turn || task->has_turn_since_ns > late_ns) continue;
+    facts.problem = delay.substr(0, kLongestTableProblem);
+    if (facts.state == "following" || facts.state == "backfilling") facts.state = "stalled";
+  }
   return all;
 }
 

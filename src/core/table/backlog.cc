@@ -27,15 +27,17 @@ Status Backlog::look(const Demand& demand, Export& rows) {
     is_finished_ &= waiting.is_finished;
     if (obstacle_) obstacle_ = waiting.obstacle;
     waiting.obstacle ? void(seen_[address.partition] = archived) : void(seen_.erase(address.partition));
-    add(std::move(waiting), position.next);
+    add(std::move(waiting), draft);
   }
   return {};
 }
 
-void Backlog::add(Waiting waiting, Offset next) {
-  if (const archive::Piece* piece = waiting.piece_at(next)) {
-    const TimestampMs time = piece->object.earliest;
-    waiting_.emplace(time, std::move(waiting));
+// A commit should touch few parts of the table: few days, or few partitions.
+void Backlog::add(Waiting waiting, const Metadata& table) {
+  const int32_t partition = waiting.address.partition;
+  if (const archive::Piece* piece = waiting.piece_at(table.positions[static_cast<size_t>(partition)].next)) {
+    const int64_t rank = table.kind == Kind::kRecords ? piece->object.earliest : partition;
+    waiting_.emplace(rank, std::move(waiting));
   }
 }
 
@@ -43,8 +45,7 @@ Status Backlog::drain(Export& rows) {
   while (!waiting_.empty() && !rows.has_committed()) {
     Waiting waiting = std::move(waiting_.extract(waiting_.begin()).mapped());
     TRIBUTARY_TRY(rows.add(waiting));
-    const Offset next = rows.draft().positions[static_cast<size_t>(waiting.address.partition)].next;
-    add(std::move(waiting), next);
+    add(std::move(waiting), rows.draft());
   }
   return {};
 }

@@ -16,7 +16,7 @@ class Backlog {
 
   // The topic is deleted if the demand has no ID. Then no log can fill a gap, so the table passes it.
   Status look(const Demand& demand, Export& rows);
-  // Exports the oldest segments until `rows` has committed, or until none is left.
+  // Exports segments until `rows` has committed, or until none is left.
   Status drain(Export& rows);
 
   // Of the last look.
@@ -25,14 +25,14 @@ class Backlog {
   bool is_finished() const { return is_finished_; }     // see Waiting
 
  private:
-  void add(Waiting waiting, Offset next);
+  void add(Waiting waiting, const Metadata& table);
 
   archive::ObjectStore& store_;
   const archive::PartitionAddress topic_;
   const TimestampMs since_;
   Demand demand_;
   std::map<int32_t, std::optional<Archived>> seen_;
-  std::multimap<TimestampMs, Waiting> waiting_;  // by the first timestamp of the next segment
+  std::multimap<int64_t, Waiting> waiting_;  // in the order of the export
   Status obstacle_;
   bool is_finished_ = false;
 };

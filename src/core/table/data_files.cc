@@ -29,30 +29,38 @@ size_t count_to_merge(std::span<const DataFile> files, size_t least_files, int64
   return best;
 }
 
-std::string_view key_of_row(ByteView row) { return RowHead::of(row).key; }
-
-// `old` may be null.
-Status rewrite_with(const Table& table, const DataFile* old, std::span<const ByteView> changes,
+// Takes the changes below the first key of `next`. Both files may be null.
+Status rewrite_with(const Table& table, const DataFile* old, const DataFile* next, Changes& changes,
                     int64_t split_bytes, formats::TableFormat& format, Commit& commit) {
-  const bool splits = old != nullptr && old->bytes > split_bytes;
-  const int64_t most_rows = splits ? (old->rows + std::ssize(changes)) / 2 + 1 : INT64_MAX;
-  FileBuilder out(Kind::kLatest, format, commit);
-  const auto put = [&](ByteView row) {
-    if (!RowHead::of(row).is_tombstone) out.add_row(row);
-    return out.rows() < most_rows ? Status{} : out.flush();
+  FileBuilder out(Kind::kLatest, format);
+  const int64_t most_rows = old != nullptr && old->bytes > split_bytes ? old->rows * 3 / 5 : INT64_MAX;
+  int64_t bytes = 0, changed_bytes = 0;  // of the open file, uncompressed
+  const auto put = [&](ByteView row, bool is_change) -> Status {
+    if (RowHead::of(row).is_tombstone) return {};
+    out.add_row(row);
+    bytes += std::ssize(row);
+    if (is_change) changed_bytes += std::ssize(row);
+    if ((out.rows() <= most_rows || bytes < split_bytes / 2) && changed_bytes < 3 * split_bytes) return {};
+    bytes = changed_bytes = 0;
+    return out.flush(commit);
   };
-  const auto put_with_changes = [&](ByteView row) -> Status {
-    const std::string_view key = key_of_row(row);
-    for (; !changes.empty() && key_of_row(changes.front()) < key; changes = changes.subspan(1))
-      TRIBUTARY_TRY(put(changes.front()));
-    return !changes.empty() && key_of_row(changes.front()) == key ? Status{} : put(row);
+  const auto put_changes_below = [&](std::optional<std::string_view> key) -> Status {
+    while (!changes.is_empty() && (!key || changes.key() < *key)) {
+      TRIBUTARY_TRY(put(changes.row(), true));
+      TRIBUTARY_TRY(changes.pop());
+    }
+    return {};
   };
-  if (old != nullptr) {
-    TRIBUTARY_TRY(read_rows(table, *old, format, put_with_changes));
-    commit.remove(*old);
-  }
-  for (const ByteView row : changes) TRIBUTARY_TRY(put(row));
-  return out.flush();
+  const auto put_old = [&](ByteView row) -> Status {
+    const std::string_view key = RowHead::of(row).key;
+    TRIBUTARY_TRY(put_changes_below(key));
+    if (changes.is_empty() || changes.key() != key) return put(row, false);
+    return put(changes.row(), false).and_then([&] { return changes.pop(); });
+  };
+  if (old != nullptr) TRIBUTARY_TRY(read_rows(table, *old, format, put_old));
+  TRIBUTARY_TRY(
+      put_changes_below(next != nullptr ? std::optional<std::string_view>(next->first_key) : std::nullopt));
+  return out.flush(commit);
 }
 
 }  // namespace
@@ -84,11 +92,11 @@ Status FileBuilder::add_file(const Table& table, const DataFile& file) {
   return {};
 }
 
-Status FileBuilder::flush() {
+Status FileBuilder::flush(Commit& commit) {
   if (!file_) return {};
   const std::vector<uint8_t> content = std::move(*file_).finish();
   file_.reset();
-  return commit_.add(std::exchange(described_, {}), content);
+  return commit.add(std::exchange(described_, {}), content);
 }
 
 Status read_rows(const Table& table, const DataFile& file, const formats::TableFormat& format,
@@ -122,18 +130,15 @@ std::vector<std::vector<DataFile>> plan_merges(std::vector<DataFile> files, size
 }
 
 // A file has the keys from its first one up to the first one of the next file.
-Status replace_keys(const Table& table, std::vector<DataFile> files, std::span<const ByteView> changes,
-                    int64_t split_bytes, formats::TableFormat& format, Commit& commit) {
-  if (files.empty()) return rewrite_with(table, nullptr, changes, split_bytes, format, commit);
+Status replace_keys(const Table& table, std::vector<DataFile> files, Changes changes, int64_t split_bytes,
+                    formats::TableFormat& format, Commit& commit) {
+  if (files.empty()) return rewrite_with(table, nullptr, nullptr, changes, split_bytes, format, commit);
   std::ranges::sort(files, {}, &DataFile::first_key);
-  for (size_t i = 0; i < files.size() && !changes.empty(); ++i) {
-    const auto end =
-        i + 1 == files.size()
-            ? changes.end()
-            : std::ranges::lower_bound(changes, std::string_view(files[i + 1].first_key), {}, key_of_row);
-    if (end != changes.begin())
-      TRIBUTARY_TRY(rewrite_with(table, &files[i], {changes.begin(), end}, split_bytes, format, commit));
-    changes = {end, changes.end()};
+  for (size_t i = 0; i < files.size() && !changes.is_empty(); ++i) {
+    const DataFile* next = i + 1 < files.size() ? &files[i + 1] : nullptr;
+    if (next != nullptr && changes.key() >= next->first_key) continue;
+    TRIBUTARY_TRY(rewrite_with(table, &files[i], next, changes, split_bytes, format, commit));
+    commit.remove(files[i]);
   }
   return {};
 }

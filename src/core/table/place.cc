@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "tributary/archive/topic_manifest.h"
+
 namespace tributary::table {
 namespace {
 
@@ -25,6 +27,23 @@ Result<NewestVersion> find_newest(const Place& place, int64_t known) {
   TRIBUTARY_TRY(
       archive::list_all(place.store, {place.versions_folder(), place.version_key(known), ""}, look));
   return newest;
+}
+
+// The names of the files that are written for or by an outside catalog have no version.
+Status remove_published_files(const Place& place) {
+  std::vector<std::string> keys;
+  TRIBUTARY_TRY(archive::list_all(place.store, {place.folder(), "", ""}, [&](const archive::Listing& part) {
+    for (const archive::Listing::Object& object : part.objects)
+      if (!version_in(object.key)) keys.push_back(object.key);
+  }));
+  if (keys.empty()) return {};
+  TRIBUTARY_ASSIGN(const Head head, read_head(place));
+  if (!head.text.empty()) {
+    TRIBUTARY_ASSIGN(const Metadata next, parse_head(place, head));
+    std::erase_if(keys, [&](const std::string& key) { return key.starts_with(place.folder() + next.uuid); });
+  }
+  for (const std::string& key : keys) TRIBUTARY_TRY(place.store.remove(key));
+  return {};
 }
 
 }  // namespace
@@ -62,6 +81,23 @@ Result<Metadata> parse_head(const Place& place, const Head& head) {
                   metadata ? "it belongs to another version" : metadata.error().message));
 }
 
+Result<std::vector<std::string>> find_former_tables(const Place& place, const std::string& current_uuid,
+                                                    size_t most) {
+  TRIBUTARY_ASSIGN(const auto folders, archive::list_names(place.store, place.folder()));
+  std::vector<std::string> found;
+  for (const std::string& uuid : folders) {
+    if (uuid == "metadata" || uuid == current_uuid || found.size() == most) continue;
+    const std::string folder = place.folder() + uuid + "/metadata/";
+    std::string last;
+    TRIBUTARY_TRY(archive::list_all(place.store, {folder, "", ""}, [&](const archive::Listing& part) {
+      for (const archive::Listing::Object& object : part.objects)
+        if (object.key == folder + version_name(version_in(object.key).value_or(0))) last = object.key;
+    }));
+    if (!last.empty()) found.push_back(std::move(last));
+  }
+  return found;
+}
+
 // A commit, so that no writer can continue the table while its files are deleted.
 Status drop_table(const Place& place) {
   for (;;) {
@@ -72,11 +108,14 @@ Status drop_table(const Place& place) {
   }
 }
 
-// A new table may have been created meanwhile.
 Status purge_table(const Place& place, int64_t dropped) {
   const std::string kept = place.version_key(dropped);
-  TRIBUTARY_TRY(
-      remove_files(place, place.folder(), dropped, [&](const std::string& key) { return key == kept; }));
+  return remove_files(place, place.folder(), dropped, [&](const std::string& key) { return key == kept; });
+}
+
+// A new table may have been created meanwhile.
+Status forget_table(const Place& place, int64_t dropped) {
+  TRIBUTARY_TRY(remove_published_files(place));
   TRIBUTARY_TRY(place.store.remove(place.name_key()));
   TRIBUTARY_ASSIGN(const NewestVersion newest, find_newest(place, dropped));
   return newest.is_table ? place.store.put(place.name_key(), {}) : Status{};

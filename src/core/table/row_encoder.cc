@@ -122,9 +122,10 @@ RowEncoder::Decoded RowEncoder::decode_registered(KnownSchema& known, ByteView d
     if (const std::optional<ByteView> value = layout.columns->read(data, scratch_))
       decoded = convert(*layout.source, *value, scratch_.json.incomplete_values() > incomplete);
   }
-  if (decoded.is_typed) return decoded;
+  if (decoded.is_typed && decoded.error.empty()) return decoded;
   json_.clear();
-  return {.error = layout.fault.empty() ? decoded.error : std::string_view(layout.fault),
+  return {.is_typed = decoded.is_typed,
+          .error = layout.fault.empty() ? decoded.error : std::string_view(layout.fault),
           .has_json = known.schema->to_json(data, json_) && simdjson::validate_utf8(json_)};
 }
 

@@ -1,6 +1,7 @@
 #include "tributary/table/writer.h"
 
 #include "backlog.h"
+#include "publication.h"
 #include "succession.h"
 
 namespace tributary::table {
@@ -24,7 +25,7 @@ Result<bool> merge_small_files(Table& table, size_t least_files, int64_t file_by
   if (groups.empty()) return false;
   TRIBUTARY_ASSIGN(auto format, format_of(metadata.names, metadata.fields()));
   Commit commit(table, metadata, terms);
-  FileBuilder merged(metadata.kind, format, commit);
+  FileBuilder merged(metadata.kind, format);
   int64_t bytes = 0;
   for (auto group = groups.begin(); group != groups.end() && bytes < file_bytes; ++group) {
     for (const DataFile& file : *group) {
@@ -32,7 +33,7 @@ Result<bool> merge_small_files(Table& table, size_t least_files, int64_t file_by
       commit.remove(file);
       bytes += file.bytes;
     }
-    TRIBUTARY_TRY(merged.flush());
+    TRIBUTARY_TRY(merged.flush(commit));
   }
   TRIBUTARY_TRY(std::move(commit).finish(true));
   return true;
@@ -65,13 +66,17 @@ void Writer::forget() {
   written_until_ = complete_until_ = 0;
 }
 
-// A file that cannot be merged or deleted does not keep new rows out.
+Status Writer::refresh() {
+  TRIBUTARY_ASSIGN(const bool has_changed, table_.refresh());
+  if (has_changed) forget();
+  is_listed_ &= !has_changed;
+  return {};
+}
+
+// Neither a file that cannot be merged or deleted, nor the outside catalog keeps new rows out.
 Writer::Outcome Writer::take_turn(const Demand& demand, TimestampMs now) {
   now_ = now;
-  const Result<bool> has_changed = table_.refresh();
-  if (!has_changed) return {tl::unexpected(has_changed.error())};
-  if (*has_changed) forget();
-  is_listed_ &= !*has_changed;
+  if (Status refreshed = refresh(); !refreshed) return {std::move(refreshed)};
   Result<bool> has_maintained = false;
   if (now >= maintain_from_ || !backlog_ || backlog_->is_empty()) {
     has_maintained = maintain();
@@ -88,8 +93,18 @@ Writer::Outcome Writer::take_turn(const Demand& demand, TimestampMs now) {
   const bool waits = backlog_ && !backlog_->obstacle();
   // The next refresh shows whether the last commit counts.
   const bool needs_confirmation = is_at_rest() && table_.version() > version;
-  return {waits ? backlog_->obstacle() : maintenance_,
-          *has_more || has_maintained.value_or(false) || needs_confirmation};
+  const Status own = waits ? backlog_->obstacle() : maintenance_, published = publish();
+  return {own ? published : own, *has_more || has_maintained.value_or(false) || needs_confirmation, !waits};
+}
+
+// Only a refresh shows that the last commit counts.
+Status Writer::publish() {
+  if (is_published()) return {};
+  TRIBUTARY_TRY(refresh());
+  if (const Status done = table::publish(table_, *options_.outside); !done)
+    return fail(done.error().code, "it is not published: " + done.error().message);
+  published_ = table_.version();
+  return {};
 }
 
 Status Writer::list_name() {
@@ -180,16 +195,24 @@ Result<bool> Writer::export_records(const Demand& demand) {
 
 // ---- maintenance
 
+// The rows are deleted even if the outside catalog is down.
+Status Writer::purge() {
+  const int64_t dropped = table_.version();
+  if (purged_ == dropped) return {};
+  TRIBUTARY_TRY(purge_table(table_.place(), dropped));
+  TRIBUTARY_TRY(publish());
+  TRIBUTARY_TRY(forget_table(table_.place(), dropped));
+  purged_ = dropped;
+  return {};
+}
+
 Result<bool> Writer::maintain() {
-  if (!table_.exists()) {
-    if (purged_ < table_.version()) TRIBUTARY_TRY(purge_table(table_.place(), table_.version()));
-    purged_ = table_.version();
-    return false;
-  }
+  if (!table_.exists()) return purge().map([] { return false; });
   const Metadata& table = table_.metadata();
   const bool is_sweep_due = !table.swept.manifest_list.empty();
+  // The readers of the outside catalog need the files of the snapshot that it shows.
   const bool is_checkpoint_due =
-      has_unswept_versions(table) && now_ - table.checkpoint.time >= options_.retention_ms;
+      is_published() && has_unswept_versions(table) && now_ - table.checkpoint.time >= options_.retention_ms;
   const bool tidies = is_checkpoint_due && (!backlog_ || backlog_->is_empty());
   if (table.kind == Kind::kRecords && !is_sweep_due) {
     auto has_merged = merge_small_files(table_, tidies ? 2 : kFilesOfMerge, options_.file_bytes, terms());

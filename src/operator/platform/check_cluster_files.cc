@@ -3,6 +3,7 @@
 
 #include "cluster_files.h"
 #include "steps.h"
+#include "tributary/config/archive_store.h"
 
 namespace tributary::platform {
 namespace {
@@ -43,6 +44,20 @@ void check_topic_names(Reader& reader, const Cluster& cluster) {
   }
 }
 
+// The bucket may come from a variable, so only the name of the setting counts.
+void check_tables(Reader& reader, const Cluster& cluster) {
+  for (const auto& [setting, value] : cluster.settings)
+    if (std::ranges::count(config::kArchiveStoreSettings, setting) > 0) return;
+  for (const auto& [name, fields] : cluster.topics) {
+    const YamlNode* kind =
+        field_of(fields, "config") ? field_of(*field_of(fields, "config"), "tributary.table") : nullptr;
+    if (kind != nullptr && kind->text != "none")
+      reader.error(kind->position,
+                   fmt::format("the table of topic {} needs an object store, but cluster {} has no archive",
+                               name, cluster.name));
+  }
+}
+
 void report_link(Reader& reader, const Declaration& link, const Error& error) {
   const auto flows = Reader::items(field_of(link.fields, "flows"));
   size_t index = flows.size();
@@ -57,6 +72,7 @@ std::vector<link::LinkDefinition> check_cluster_files(Reader& reader, const Desc
                                                       const Cluster& cluster) {
   const auto files = traced_cluster_files(description, cluster);
   check_topic_names(reader, cluster);
+  check_tables(reader, cluster);
   config::Declarations declarations;
   config::LoadResult loaded = load_files(cluster, files, declarations);
   if (loaded.errors.empty()) loaded.errors = check_cluster_settings(cluster, loaded.values);

@@ -93,6 +93,7 @@ TEST(Description, Mistakes_AreNamedWithTheirLines) {
       {"log: {retention.ms: 3d}", "super.users: 'User:admin'", 9, "must include User:node"},
       {"log: {retention.ms: 3d}", "min.insync.replicas: 4", 9, "more than the 3 replicas"},
       {"orders: {config", "a.b: {}\n      a_b: {}\n      orders: {config", 13, "collides"},
+      {"retention.ms: 7d", "tributary.table: records", 12, "needs an object store"},
       {"10.0.0.3", "10.0.0.322", 18, "not allowed"},
       {"[write]", "[wirte]", 14, "wirte"},
       {"secrets:", "  - {from: central, to: eu-west, flows: [{topics: bids, mode: gather}]}\nsecrets:", 25,

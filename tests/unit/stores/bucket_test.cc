@@ -130,6 +130,21 @@ TEST(Settings, ThatCannotWork_AreRefusedWithTheWayOut) {
   EXPECT_EQ(complaints_about({"gcs.bucket=b", "hourly.topics=t"}), "");
 }
 
+TEST(Settings, OfAnOutsideCatalog_AreCheckedTogether) {
+  const auto about = [](Keys settings) {
+    for (std::string& one : settings) one.insert(0, "tributary.table.catalog.");
+    settings.emplace_back("tributary.archive.s3.bucket=b");
+    return config::describe(config::load({{}, {}, std::move(settings)}, config::real_surroundings()).errors);
+  };
+  EXPECT_EQ(about({"url=https://catalog.example/api", "client.id=a", "client.secret=b", "namespace=a.b"}),
+            "");
+  EXPECT_THAT(about({"url=catalog.example"}), HasSubstr("http(s)://"));
+  EXPECT_THAT(about({"url=http://c/v1/"}), HasSubstr("without /v1"));
+  EXPECT_THAT(about({"token=a"}), HasSubstr("needs tributary.table.catalog.url"));
+  EXPECT_THAT(about({"url=http://c", "client.id=a"}), HasSubstr("client.secret"));
+  EXPECT_THAT(about({"url=http://c", "namespace=a..b"}), HasSubstr("dots between"));
+}
+
 TEST(Settings, SecretInTheWrongPlace_IsRefusedAndNotShown) {
   for (const char* setting :
        {"azure.endpoint=https://a/?sig=hidden", "azure.credentials.file=AccountKey=hidden"})

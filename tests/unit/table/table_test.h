@@ -23,6 +23,9 @@ class WatchedStore final : public archive::ObjectStore {
   Status put_new(const std::string& key, ByteView content) override {
     return change(key, [&] { return memory.put_new(key, content); });
   }
+  Status replace(const std::string& key, ByteView content) override {
+    return change(key, [&] { return memory.replace(key, content); });
+  }
   Status remove(const std::string& key) override {
     return change(key, [&] { return memory.remove(key); });
   }

@@ -77,6 +77,48 @@ TEST_F(TableWriter, OfLatestRows_FollowsTheNewLog) {
   EXPECT_THAT(column("value_text"), ElementsAre("1", "1", "3"));
 }
 
+TEST_F(TableWriter, OfLatestRows_BackfillsWithLinearWork) {
+  options_.commit_bytes = 20'000;
+  options_.file_bytes = 40'000;
+  const auto bytes_for = [&](int keys) {
+    create(Kind::kLatest, 2);
+    if (writer_->table().exists()) EXPECT_TRUE(drop_table(place_));
+    Random random(1);
+    std::map<std::pair<int32_t, std::string>, std::string> expected;
+    for (int sent = 0; sent < 2 * keys; sent += 100) {
+      std::vector<Sent> records;
+      const int32_t partition = sent / 100 % 2;
+      for (int i = 0; i < 100; ++i) {
+        const std::string key = std::to_string(random.below(static_cast<uint64_t>(keys)));
+        records.push_back(
+            {key, random.one_in(9) ? std::nullopt : std::optional(std::to_string(sent + i)), sent});
+        records.back().value ? void(expected[{partition, key}] = *records.back().value)
+                             : void(expected.erase({partition, key}));
+      }
+      upload(records, partition);
+    }
+    size_t written = 0;
+    store_.after = [&](const std::string& key) {
+      const auto stored = store_.get(key, 0, UINT64_MAX);
+      if (stored && key.ends_with(".parquet")) written += stored->size();
+      return Status();
+    };
+    must_settle();
+    store_.after = store_.before;
+    std::map<std::pair<int32_t, std::string>, std::string> found;
+    for (const Json& row : content().rows)
+      EXPECT_TRUE(found
+                      .try_emplace({row["partition"].get<int32_t>(), row["key"].get<std::string>()},
+                                   row["value_text"].get<std::string>())
+                      .second);
+    EXPECT_EQ(found, expected);
+    EXPECT_THAT(keys_with("/runs/"), IsEmpty());
+    return written;
+  };
+  const size_t small = bytes_for(1000), large = bytes_for(10'000);
+  EXPECT_LT(large, 20 * small);
+}
+
 TEST_F(TableWriter, RestoredTopic_ContinuesTheTable) {
   create(Kind::kRecords);
   upload_values({"a"});

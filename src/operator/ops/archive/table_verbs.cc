@@ -4,7 +4,9 @@
 
 #include "tributary/base/random.h"
 #include "tributary/base/time_text.h"
+#include "tributary/control/protected_topics.h"
 #include "tributary/ops/archives.h"
+#include "tributary/ops/configs.h"
 
 namespace tributary::ops {
 namespace {
@@ -34,6 +36,29 @@ Result<TablesByName> read_written_tables(Session& session) {
     }
   }
   return tables;
+}
+
+// A deleted topic has no configs. The brokers check this too.
+bool is_protected_topic(Session& session, const std::string& topic) {
+  Session side;
+  side.open(session.cluster().options());
+  const auto lists = describe_configs(side, {{ConfigResource::Type::kTopic, topic}},
+                                      {std::string(control::kProtectedSetting)});
+  return lists && !lists->empty() && !lists->front().empty() && lists->front().front().value == "true";
+}
+
+// What the writers say must not wait long for a store that fails.
+auto ask_store_briefly(Session& session, const auto& question, const auto&... argument) {
+  ClusterOptions options = session.cluster().options();
+  options.timeout = std::min<decltype(options.timeout)>(options.timeout, std::chrono::seconds(12));
+  Session side;
+  side.open(options);
+  return ask_archive(side, question, argument...);
+}
+
+// Other problems concern its maintenance or an outside catalog.
+bool is_held_up(const TableFacts& written) {
+  return !written.problem.empty() && written.state != "following" && written.state != "backfilling";
 }
 
 // Its writer knows more than the store, unless it has only just taken the table over.
@@ -74,7 +99,7 @@ Json to_json(const DescribedTable& table) {
     columns.push_back({{"id", id}, {"name", name}, {"type", type}});
   json["location"] = text_or_null(table.stored.location);
   json["metadata_location"] = text_or_null(table.stored.metadata_location);
-  json["snapshots"] = table.stored.snapshots;
+  json["snapshots"] = table.stored.snapshots > 0 ? Json(table.stored.snapshots) : Json(nullptr);
   json["former_locations"] = table.stored.former_locations;
   json["columns"] = std::move(columns);
   return json;
@@ -98,11 +123,13 @@ Result<std::vector<TableRow>> table_list(Session& session, const TableListOption
   session.report.begin_footnotes();
   TRIBUTARY_ASSIGN(TablesByName tables, read_written_tables(session));
   // While the store fails, the writers' problems say more than another error.
-  const bool is_store_asked =
-      std::ranges::all_of(tables, [](const auto& one) { return one.second.problem.empty(); });
+  bool is_store_asked = std::ranges::none_of(tables, [](const auto& one) { return is_held_up(one.second); });
   if (is_store_asked) {
-    TRIBUTARY_ASSIGN(const auto names, ask_archive(session, reports::kStoredTables));
-    for (const std::string& name : names.items) tables[name].topic = name;
+    const auto names = ask_store_briefly(session, reports::kStoredTables);
+    if (!names) session.report.failure("the list may be incomplete", names.error().message);
+    for (const std::string& name : names.value_or(reports::List<std::string>()).items)
+      tables[name].topic = name;
+    is_store_asked = names.has_value();
   }
   std::vector<TableRow> rows;
   for (auto& [name, written] : tables) {
@@ -120,7 +147,10 @@ Result<std::vector<TableRow>> table_list(Session& session, const TableListOption
 Result<DescribedTable> table_describe(Session& session, const TableOptions& options) {
   session.report.begin_footnotes();
   TRIBUTARY_ASSIGN(TablesByName tables, read_written_tables(session));
-  TRIBUTARY_ASSIGN(auto stored, ask_archive(session, reports::kStoredTable, {options.topic}));
+  const auto asked = ask_store_briefly(session, reports::kStoredTable, reports::OneTable{options.topic});
+  if (!asked && tables[options.topic].state.empty()) return tl::unexpected(asked.error());
+  if (!asked) session.report.failure(fmt::format("table {}", options.topic), asked.error().message);
+  reports::StoredTable stored = asked.value_or(reports::StoredTable());
   TableRow row = row_of(session, tables[options.topic], stored.facts);
   if (row.facts.state.empty()) return no_such_table(options.topic);
   return DescribedTable{std::move(row), std::move(stored)};
@@ -129,8 +159,13 @@ Result<DescribedTable> table_describe(Session& session, const TableOptions& opti
 Result<VerifiedTable> table_verify(Session& session, const TableOptions& options) {
   const reports::TableToVerify asked{options.topic, static_cast<int64_t>(Random::from_system().next() >> 1)};
   VerifiedTable table{options.topic, {}};
+  TimestampMs undelayed = session.now();
   do {
     TRIBUTARY_ASSIGN(table.counts, ask_archive(session, reports::kVerifyTable, asked));
+    if (table.counts.delay.empty()) undelayed = session.now();
+    if (std::chrono::milliseconds(session.now() - undelayed) > session.cluster().options().timeout)
+      return fail(Errc::kUnsupported, fmt::format("the object store has failed for longer than --timeout: {}",
+                                                  table.counts.delay));
   } while (!table.counts.is_done && Cluster::pause(Deadline::max()));
   const reports::VerifiedTable& counts = table.counts;
   session.report.begin_footnotes();
@@ -156,6 +191,10 @@ Result<DroppedTable> table_drop(Session& session, const TableOptions& options) {
                 fmt::format("the topic {0} still asks for this table; first run 'tributary topic "
                             "alter-config {0} --set tributary.table=none'",
                             options.topic));
+  if (is_protected_topic(session, options.topic))
+    return fail(
+        Errc::kInvalidArgument,
+        fmt::format("the topic {} is protected; set tributary.protected=false for it first", options.topic));
   // Damaged metadata must not keep a table from being dropped.
   const auto stored = ask_archive(session, reports::kStoredTable, {options.topic});
   const DroppedTable dropped{options.topic, stored ? stored->facts.rows : std::nullopt};
@@ -169,10 +208,12 @@ Result<DroppedTable> table_drop(Session& session, const TableOptions& options) {
   }
   // Each broker is told, because one of them deletes the files.
   TRIBUTARY_ASSIGN(const auto answers, ask_every_archive(session, reports::kDropTable.key({options.topic})));
-  if (std::ranges::any_of(answers, [](const ArchiveAnswer& one) { return one.fault.empty(); }))
-    return dropped;
-  return fail(Errc::kUnsupported,
-              fmt::format("cannot drop the table {}: {}", options.topic, answers.front().fault));
+  if (std::ranges::none_of(answers, [](const ArchiveAnswer& one) { return one.fault.empty(); }))
+    return fail(Errc::kUnsupported,
+                fmt::format("cannot drop the table {}: {}", options.topic, answers.front().fault));
+  session.report.begin_footnotes();
+  session.report.footnote("the brokers now delete its files; 'tributary table list' fails if they cannot");
+  return dropped;
 }
 
 }  // namespace tributary::ops

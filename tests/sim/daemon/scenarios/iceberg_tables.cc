@@ -62,7 +62,7 @@ void writer_dies_in_each_step(Site& site) {
     site.produce("orders", Range{end, end + 10}, end % 3);
     end += 10;
     EVENTUALLY(says(site.attempt("table list"), 1, {"orders", step, "AccessDenied"}));
-    EXPECT(!site.is_healthy());
+    EXPECT(!site.is_healthy() && has(site.attempt("table list").output, "stalled"));
     const int writer = writer_of(site);
     site.kill({writer});
     admit_all();
@@ -96,7 +96,8 @@ void deleted_topic_keeps_its_table(Site& site) {
   site.tool("topic create orders {}", kWithTable);
   site.produce("orders", Range{100, 110});
   expect_rows(Range{100, 110});
-  EXPECT(site.json("table describe orders")["former_locations"].size() == 1);
+  const Json former = site.json("table describe orders")["former_locations"];
+  EXPECT(former.size() == 1 && former[0].get<std::string>().ends_with(".metadata.json"));
 }
 
 void recovered_cluster_continues_its_table(Site& site) {
@@ -166,6 +167,9 @@ void only_a_drop_deletes_rows(Site& site) {
   EXPECT(says(site.attempt("table drop orders"), 2, {"tributary.table=none"}));
   site.tool("topic alter-config orders --set tributary.table=none");
   EVENTUALLY(listed(site)["state"] == "stopped");
+  site.tool("topic alter-config orders --set tributary.protected=true");
+  EXPECT(says(site.attempt("table drop orders"), 2, {"tributary.protected=false"}));
+  site.tool("topic alter-config orders --set tributary.protected=false");
   site.tool("table drop orders --dry-run");
   THROUGHOUT(5 * kSecond, values_in("orders") == rows);
   site.tool("table drop orders");
@@ -174,17 +178,90 @@ void only_a_drop_deletes_rows(Site& site) {
          says(site.attempt("table describe orders"), 1, {"no table orders"}));
 }
 
+void compaction_waits(Site& site) {
+  site.settings["log.cleaner.backoff.ms"] = "200";
+  form_with_table(site, "-p 1 -c cleanup.policy=compact -c segment.ms=1000 -c min.cleanable.dirty.ratio=0");
+  EVENTUALLY(listed(site)["state"] == "following");
+  deny("PUT");
+  for (int value = 0; value < 6; ++value) {
+    site.feed(fmt::format("{}\n", value)).tool("produce orders -k key");
+    os::sleep(5 * kSecond);
+  }
+  admit_all();
+  expect_rows(Range{0, 6});
+  EVENTUALLY(site.read("orders").size() <= 2);
+}
+
+void topic_is_replaced_at_once(Site& site) {
+  use_bucket(site);
+  site.form();
+  for (int round = 0; const int pause : {0, 100, 300, 700, 1500}) {
+    const std::string topic = fmt::format("orders-{}", round++);
+    site.tool("topic create {} {}", topic, kWithTable);
+    os::sleep(pause * kSecond / 1000);
+    site.tool("topic delete {}", topic);
+    site.tool("topic create {} {}", topic, kWithTable);
+    site.produce(topic, Range{0, 3});
+    WITHIN(90 * kSecond, values_in(topic) == Words(Range{0, 3}));
+  }
+}
+
+void topic_is_deleted_at_once(Site& site) {
+  use_bucket(site);
+  site.form();
+  for (int round = 0; const int pause : {0, 100, 300, 700, 1500}) {
+    const std::string topic = fmt::format("orders-{}", round++);
+    site.tool("topic create {}", topic);
+    site.produce(topic, Range{0, 3});
+    site.tool("topic alter-config {} --set tributary.table=records", topic);
+    os::sleep(pause * kSecond / 1000);
+    site.tool("topic delete {}", topic);
+    expect_rows(Range{0, 3}, topic);
+    EVENTUALLY(site.json("table describe {}", topic)["state"] == "stopped");
+    site.tool("table drop {}", topic);
+  }
+  site.kill({1});
+  site.form({1});
+  EVENTUALLY(site.json("table list").empty());
+  THROUGHOUT(20 * kSecond, keys_with({"tables/", ".parquet"}).empty());
+}
+
+void store_that_is_down_hides_no_table(Site& site) {
+  form_with_table(site);
+  site.produce("orders", Range{0, 10});
+  expect_rows(Range{0, 10});
+  overload();
+  for (const char* command : {"list", "describe orders", "verify orders"}) {
+    const auto done = site.attempt("table {} --timeout 20s", command);
+    EXPECT(says(done, 1, {"SlowDown"}) && (has(done.output, "orders") || has(command, "verify")));
+  }
+  admit_all();
+  EVENTUALLY(site.attempt("table verify orders"));
+}
+
+void outside_catalog_is_down(Site& site) {
+  site.settings["tributary.table.catalog.url"] = "https://catalog.example";
+  form_with_table(site);
+  site.produce("orders", Range{0, 10});
+  expect_rows(Range{0, 10});
+  EVENTUALLY(says(site.attempt("table list"), 1, {"not published", "no response from the catalog"}));
+  EXPECT(listed(site)["state"] == "following" && !site.is_healthy());
+}
+
 void table_needs_an_archive(Site& site) {
   site.form();
   EXPECT(says(site.attempt("topic create orders {}", kWithTable), 1, {"tributary.archive.s3.bucket"}));
   EXPECT(says(site.attempt("table list"), 1, {"tributary.archive.s3.bucket"}));
 }
 
-const Subject kSubject("tables", {SCENARIO(rows_come_within_90_seconds), SCENARIO(writer_dies_in_each_step),
-                                  SCENARIO(deleted_topic_keeps_its_table),
-                                  SCENARIO(recovered_cluster_continues_its_table),
-                                  SCENARIO(unclean_elections), SCENARIO(archive_retention_waits),
-                                  SCENARIO(only_a_drop_deletes_rows), SCENARIO(table_needs_an_archive)});
+const Subject kSubject("tables",
+                       {SCENARIO(rows_come_within_90_seconds), SCENARIO(writer_dies_in_each_step),
+                        SCENARIO(deleted_topic_keeps_its_table),
+                        SCENARIO(recovered_cluster_continues_its_table), SCENARIO(unclean_elections),
+                        SCENARIO(archive_retention_waits), SCENARIO(only_a_drop_deletes_rows),
+                        SCENARIO(compaction_waits), SCENARIO(topic_is_replaced_at_once),
+                        SCENARIO(topic_is_deleted_at_once), SCENARIO(store_that_is_down_hides_no_table),
+                        SCENARIO(outside_catalog_is_down), SCENARIO(table_needs_an_archive)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::iceberg_tables

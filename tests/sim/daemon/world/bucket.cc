@@ -4,6 +4,7 @@
 #include "tributary/config/values.h"
 #include "tributary/stores/archive_store.h"
 #include "tributary/stores/hourly_store.h"
+#include "tributary/stores/table_catalog.h"
 #include "world/journal.h"
 
 namespace tributary::sim::daemon {
@@ -128,6 +129,18 @@ std::unique_ptr<archive::ObjectStore> open_archive(const config::Values& values,
 std::unique_ptr<archive::FileStore> open_hdfs(const config::Values&, NodeId,
                                               const std::atomic<bool>& cancelled) {
   return std::make_unique<sim::daemon::BucketClient>(cancelled);
+}
+
+// No machine of this world runs one.
+std::unique_ptr<table::OutsideCatalog> open_table_catalog(const config::Values&, const std::atomic<bool>&) {
+  struct Unreachable final : table::OutsideCatalog {
+    static tl::unexpected<Error> silence() { return fail(Errc::kIo, "no response from the catalog"); }
+    Result<std::string> load(const std::string&) override { return silence(); }
+    Result<std::string> update(const std::string&, const std::string&) override { return silence(); }
+    Status add(const std::string&, const std::string&) override { return silence(); }
+    Status remove(const std::string&) override { return silence(); }
+  };
+  return std::make_unique<Unreachable>();
 }
 
 }  // namespace tributary::stores
