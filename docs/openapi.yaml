@@ -1088,6 +1088,31 @@ paths:
         '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/Timeline'}}}}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/tables:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listTables
+      tags: [archive]
+      summary: List the Iceberg tables with their size, lag and problems
+      responses:
+        '200':
+          description: Found.
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/TableRow'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
+  /v1/topics/{topic}/table:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/name'}
+      - {$ref: '#/components/parameters/report'}
+    get:
+      operationId: getTable
+      tags: [archive]
+      summary: Get the state, location and columns of a topic's Iceberg table
+      responses:
+        '200': {description: Found., content: {application/json: {schema: {$ref: '#/components/schemas/TableDetail'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/restore:
     parameters: [{$ref: '#/components/parameters/report'}]
     post:
@@ -1966,6 +1991,38 @@ components:
         cluster_id: {type: string}
         topics: {type: array, items: {$ref: '#/components/schemas/ArchivedTopic'}}
         faults: {type: array, items: {$ref: '#/components/schemas/ArchiveFault'}}
+    TableRow:
+      type: object
+      required: [table, kind, state, rows, files, size_bytes, unparsed, lag_seconds, complete_until, broker, problem]
+      properties:
+        table: {type: string, description: The name of its topic.}
+        kind: {type: [string, 'null'], enum: [records, latest, null]}
+        state: {type: string, enum: [starting, backfilling, following, stalled, stopped]}
+        rows: {type: [integer, 'null']}
+        files: {type: [integer, 'null']}
+        size_bytes: {type: [integer, 'null']}
+        unparsed: {type: [integer, 'null'], description: The number of values that did not fit their schema.}
+        lag_seconds: {type: [number, 'null'], description: The table has all records that are older.}
+        complete_until: {type: [string, 'null'], description: 'The same as a time, and also for the sources of links.'}
+        broker: {type: [integer, 'null'], description: The broker that writes the table.}
+        problem: {type: [string, 'null']}
+    TableColumn:
+      type: object
+      required: [id, name, type]
+      properties:
+        id: {type: integer}
+        name: {type: string, description: A nested field has the names of its parents before its own.}
+        type: {type: string}
+    TableDetail:
+      allOf: [{$ref: '#/components/schemas/TableRow'}]
+      type: object
+      required: [location, metadata_location, snapshots, former_locations, columns]
+      properties:
+        location: {type: [string, 'null']}
+        metadata_location: {type: [string, 'null']}
+        snapshots: {type: [integer, 'null']}
+        former_locations: {type: array, items: {type: string}, description: The last metadata files of the tables that have lost this name.}
+        columns: {type: array, items: {$ref: '#/components/schemas/TableColumn'}}
     ReplayPart:
       allOf: [{$ref: '#/components/schemas/OffsetRange'}]
       type: object

@@ -102,6 +102,8 @@ constexpr Rights kRights[] = {
     {"POST", "/v1/restore", kCopy},
     {"GET", "/v1/archive", {kSeeReports}},
     {"GET", "/v1/archive/topics", {kSeeReports, kSeeTopics}},
+    {"GET", "/v1/tables", {kSeeReports, kSeeTopics}},
+    {"GET", "/v1/topics/*/table", {kSeeReports, kSeeTopic}},
 
     {"GET", "/v1/users", {kSeeCluster}},
     {"POST", "/v1/users", {kAlterCluster}},

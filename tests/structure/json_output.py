@@ -71,8 +71,8 @@ start_offset end_offset message`))
 `archive resume` | `was_held`
 `archive settings` | array of objects whose fields depend on `type`: `config` (`name value`), `user` (`name mechanism iterations`), \
 `quota` (`entity name value`), `acl` ({Rule})
-`table list` | array of `table kind state rows files size_bytes unparsed lag_seconds complete_until broker problem`
-`table describe` | as one item of `table list`, and `location metadata_location snapshots former_locations`, `columns` (`id name type`)
+`table list` | array of {TableRow}
+`table describe` | {TableDetail}
 `table verify` | `table rows matched missing duplicated unexpected unchecked examples`
 `table drop` | `table rows`
 `restore` | array of {RestoredTopic}; with `--wait` also `records records_exact transactions_in_doubt`

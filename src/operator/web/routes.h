@@ -26,7 +26,7 @@ struct Route {
 using Routes = std::span<const Route>;
 
 Routes cluster_routes();
-Routes link_routes();  // also replays and the archive
+Routes link_routes();  // also replays, the archive and tables
 Routes topic_routes();
 Routes record_routes();
 Routes schema_routes();

@@ -1,6 +1,7 @@
 #include "routes.h"
 #include "tributary/ops/archive_verbs.h"
 #include "tributary/ops/link_verbs.h"
+#include "tributary/ops/table_verbs.h"
 #include "tributary/ops/timeline.h"
 
 namespace tributary::web {
@@ -93,6 +94,11 @@ Reply get_timeline(Call& call) {
   return call.named(options.topic).run(ops::topic_timeline, options);
 }
 
+Reply get_table(Call& call) {
+  ops::TableOptions options;
+  return call.named(options.topic).run(ops::table_describe, options);
+}
+
 constexpr Route kLinkRoutes[] = {
     {"GET", "/v1/links", "link list", without_options<ops::link_list>},
     {"GET", "/v1/links/*", "link describe", get_link},
@@ -111,6 +117,8 @@ constexpr Route kLinkRoutes[] = {
     {"GET", "/v1/archive", "archive status", without_options<ops::archive_status>},
     {"GET", "/v1/archive/topics", "archive list", without_options<ops::archive_list>, Route::Kind::kListing},
     {"GET", "/v1/topics/*/timeline", "", get_timeline, Route::Kind::kListing},
+    {"GET", "/v1/tables", "table list", without_options<ops::table_list>, Route::Kind::kVerdict},
+    {"GET", "/v1/topics/*/table", "table describe", get_table, Route::Kind::kVerdict},
 };
 
 }  // namespace

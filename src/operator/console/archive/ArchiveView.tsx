@@ -11,6 +11,7 @@ import { Stat, Stats } from "../ui/Stats";
 import { Column } from "../ui/Table";
 import { NameLink, View } from "../ui/View";
 import { useArchive } from "./status";
+import { TablesPanel } from "./TablesPanel";
 import { TimelinePanel } from "./TimelinePanel";
 
 const linkTo = (topic: string) => <NameLink to={href(["archive", topic])}>{topic}</NameLink>;
@@ -154,6 +155,7 @@ export function ArchiveView() {
           </>
         )}
       </Panel>
+      {status.data && <TablesPanel />}
       {status.data && <FormerTopics current={topics} />}
     </View>
   );

@@ -3,6 +3,7 @@ import { useRates } from "../api/rates";
 import { useResource } from "../api/resource";
 import { PartitionPage } from "../api/schema";
 import { href } from "../app/route";
+import { TablePanel } from "../archive/TablePanel";
 import { TimelinePanel } from "../archive/TimelinePanel";
 import { ChangeButton } from "../change/ChangeButton";
 import { ProduceDialog } from "../records/ProduceDialog";
@@ -18,7 +19,7 @@ import { DeleteTopic } from "./dialogs";
 import { PartitionsPanel } from "./PartitionsPanel";
 import { countersOf, TopicState } from "./topic";
 
-const TABS = ["records", "clients", "partitions", "settings", "timeline"];
+const TABS = ["records", "clients", "partitions", "settings", "timeline", "table"];
 
 function summaryOf({ topic: { partitions, replicas, activity }, is_compacted }: PartitionPage, rate?: number): string {
   const parts = [plural(partitions, "partition"), `replication factor ${replicas}`];
@@ -34,6 +35,14 @@ function summaryOf({ topic: { partitions, replicas, activity }, is_compacted }: 
 export function TopicView({ topic, tab = "records" }: { topic: string; tab?: string }) {
   const { data, error } = useResource<PartitionPage>(withQuery(pathOf("topics", topic, "/partitions"), { limit: 1 }));
   const rate = useRates(data?.topic, countersOf)(`records:${topic}`).at(-1);
+  // A table outlives its topic.
+  if (error?.status === 404 && tab === "table") {
+    return (
+      <View title={topic} parent="topics" summary="This topic does not exist.">
+        <TablePanel topic={topic} />
+      </View>
+    );
+  }
   if (error?.status === 404) {
     return (
       <View title={topic} parent="topics">
@@ -80,6 +89,7 @@ export function TopicView({ topic, tab = "records" }: { topic: string; tab?: str
         <SettingsPanel path={pathOf("topics", topic, "/settings")} owner={topic} ownSource="DYNAMIC_TOPIC_CONFIG" />
       )}
       {tab === "timeline" && <TimelinePanel topic={topic} />}
+      {tab === "table" && <TablePanel topic={topic} />}
     </View>
   );
 }

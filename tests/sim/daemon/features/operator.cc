@@ -141,6 +141,7 @@ const std::vector<Question> kQuestions = {
     {"/v1/acls", Feature::kTls},
     {"/v1/archive", Feature::kRestores},
     {"/v1/archive/topics", Feature::kRestores},
+    {"/v1/tables", Feature::kRestores},
 };
 
 class Console final : public Workload {

@@ -39,6 +39,23 @@ async function spanOf(page) {
 }
 
 export const tests = {
+  async "shows the table of a topic, also after the topic is deleted"({ cluster, open }) {
+    await createOrders(cluster, "eu.sales", 30);
+    const page = await open(cluster.url("topics/eu.sales/table"));
+    await shows(page.getByRole("main"), "has no Iceberg table", "tributary.table=records -- eu.sales");
+    await cluster.tool("topic", "alter-config", "--set", "tributary.table=records", "--", "eu.sales");
+    await becomes(async () => (await cluster.json("table", "list"))[0].rows, 30);
+    await page.reload();
+    await shows(region(page, "Iceberg table"), "One row for each record", "value_text");
+    await shows(region(page, "Query it with DuckDB"), 'lake.topics."eu.sales"', "/iceberg");
+    await cluster.tool("topic", "delete", "eu.sales");
+    await becomes(async () => (await cluster.json("table", "list"))[0].state, "stopped");
+    const list = await open(cluster.url("archive"));
+    await shows(table(list, "Iceberg tables"), "Stopped", "30");
+    await link(table(list, "Iceberg tables"), "eu.sales").click();
+    await shows(region(list, "Iceberg table"), "Stopped", "value_text");
+  },
+
   async "drags a span, filters it, counts it and replays it"({ cluster, open, timeOf }) {
     await cluster.createTopic("again");
     const page = await open(cluster.url("archive"));
