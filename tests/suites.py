@@ -176,7 +176,12 @@ GROUPS = {
         script("interop/stores/column-round-trip", 400, needs="foreign"),
         script("interop/stores/hdfs", 700, needs="java store"),
     ],
-    "iceberg": [script("interop/stores/tables", 500, needs="minio"), Suite("table-demo", 400, "examples/table-demo", "minio")],
+    "iceberg": [
+        script("interop/stores/tables", 500, needs="minio"),
+        Suite("table-demo", 400, "examples/table-demo", "minio"),
+        script("interop/stores/tables-java", 700, needs="java minio"),
+        script("interop/stores/tables-clouds", 400, needs="azurite fake-gcs"),
+    ],
     "tiered-clients": [
         Suite("tiered", 1800, "CLUSTER=$PWD/tests/interop/tiered-cluster .ci/checks --all --report build/checks-tiered matrix",
               f"{MATRIX} store"),

@@ -146,9 +146,10 @@ class Bucket:
                 for name, value in {"ETag": '"1"', "Content-Length": str(len(response.content)), **response.headers}.items():
                     self.send_header(name, value)
                 self.end_headers()
-                self.wfile.write(response.content)
+                if self.command != "HEAD":
+                    self.wfile.write(response.content)
 
-            do_GET = do_PUT = do_DELETE = serve
+            do_GET = do_HEAD = do_PUT = do_DELETE = serve
 
             def handle(self) -> None:
                 try:

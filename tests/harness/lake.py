@@ -20,7 +20,7 @@ from harness.waiting import until
 BUCKET, USER, PASSWORD = "lake", KEYS["AWS_ACCESS_KEY_ID"], KEYS["AWS_SECRET_ACCESS_KEY"]
 EXTENSIONS = ("httpfs", "avro", "iceberg")
 # An extension fits only its own version of DuckDB.
-PIP = ["pyiceberg[pyarrow]==0.12.0", "pytz==2025.2", "duckdb==2.0.0", *(f"duckdb-extension-{name}==2.0.0" for name in EXTENSIONS)]
+PIP = ["pyiceberg[pyarrow,adlfs]==0.12.0", "pytz==2025.2", "duckdb==2.0.0", *(f"duckdb-extension-{name}==2.0.0" for name in EXTENSIONS)]
 
 
 def use_readers() -> None:
@@ -54,24 +54,34 @@ def minio(folder: pathlib.Path, address: str, bucket: str = BUCKET) -> Iterator[
 
 
 def broker_settings(store: str) -> dict[str, str]:
-    os.environ.update(KEYS, no_proxy="*")
+    os.environ.update(KEYS, no_proxy="*", AWS_EC2_METADATA_DISABLED="true")
     return {"tributary.archive.s3.bucket": BUCKET, "tributary.archive.s3.endpoint": f"http://{store}",
             "tributary.archive.s3.path.style": "true", "rack.discovery": "never"}
 
 
-def attach_duckdb(admin_port: str, store: str, token: str | None = None) -> Any:
-    """A connection in which the tables are lake.topics.NAME."""
+def attach_duckdb(admin_port: str, store: str, token: str | None = None, authority: pathlib.Path | None = None) -> Any:
+    """A connection in which the tables are lake.topics.NAME. With an `authority`, the admin port has TLS."""
     connection = importlib.import_module("duckdb").connect(config={"autoinstall_known_extensions": False})
     for name in EXTENSIONS:
         connection.load_extension(str(next(pathlib.Path(sys.prefix).rglob(f"{name}.duckdb_extension"))))
+    if authority:
+        connection.execute("SET ca_cert_file = ?", [str(authority)])
+    url = f"{'https' if authority else 'http'}://{admin_port}/iceberg"
     login = f"TOKEN '{token}'" if token else "AUTHORIZATION_TYPE 'none'"
     connection.execute(f"""SET TimeZone = 'UTC';
         CREATE SECRET (TYPE s3, KEY_ID '{USER}', SECRET '{PASSWORD}', ENDPOINT '{store}', URL_STYLE 'path', USE_SSL false);
-        ATTACH '' AS lake (TYPE iceberg, ENDPOINT 'http://{admin_port}/iceberg', ACCESS_DELEGATION_MODE 'none', {login})""")
+        ATTACH '' AS lake (TYPE iceberg, ENDPOINT '{url}', ACCESS_DELEGATION_MODE 'none', {login})""")
     return connection
 
 
-def open_pyiceberg(admin_port: str, store: str, token: str) -> Any:
-    properties = {"type": "rest", "uri": f"http://{admin_port}/iceberg", "token": token, "s3.endpoint": f"http://{store}",
-                  "s3.access-key-id": USER, "s3.secret-access-key": PASSWORD, "s3.region": "us-east-1"}
+def s3_properties(store: str) -> dict[str, str]:
+    """For PyIceberg and for Iceberg's Java library."""
+    return {"s3.endpoint": f"http://{store}", "s3.access-key-id": USER, "s3.secret-access-key": PASSWORD, "s3.region": "us-east-1",
+            "client.region": "us-east-1", "s3.path-style-access": "true"}
+
+
+def open_pyiceberg(admin_port: str, store: str | dict[str, str], token: str) -> Any:
+    """`store` is the address of MinIO, or the properties of another store."""
+    properties = {"type": "rest", "uri": f"http://{admin_port}/iceberg", "token": token}
+    properties |= s3_properties(store) if isinstance(store, str) else store
     return importlib.import_module("pyiceberg.catalog").load_catalog("lake", **properties)

@@ -155,8 +155,8 @@ class Site:
         broker.process = Daemon([*files, *options_for(settings)], self.directory / f"{name}.log", self.environment(broker), wrapper,
                                 broker.program, cwd=self.directory, process_group=0)
 
-    def check_running(self) -> None:
-        for broker in self.brokers:
+    def check_running(self, but: Broker | None = None) -> None:
+        for broker in (one for one in self.brokers if one is not but):
             log = self.directory / f"{broker.cluster}-{broker.number}.log"
             assert broker.process and broker.process.poll() is None, f"{log.stem} has ended: {log.read_text().splitlines()[-1:]}"
 

@@ -1,7 +1,8 @@
-"""Checks the archives of a platform, and counts the records in its hourly files."""
+"""Checks the archives of a platform, and counts the records in its hourly files and in the centre's table."""
 import re
 
 import duckdb
+from harness import lake
 from harness.bids import Counts
 from harness.local_site import CENTRE, Site
 from harness.nodes import eventually
@@ -40,3 +41,18 @@ def count_files(site: Site, counts: Counts, columns: str, patience: float) -> li
         assert found == expected, f"rows and different bids: {found}, not {expected}"
         return [rows for rows, _ in found]
     return eventually("the hourly files have each winning bid once", complete, patience)
+
+
+def count_table(site: Site, counts: Counts, patience: float) -> list[int]:
+    """Asks the centre's catalog, with TLS and a login."""
+    store = site.description["archive"]["s3"]["endpoint"].removeprefix("http://")
+    connection = lake.attach_duckdb(site.addresses(CENTRE, site.ports.admin)[0], store,
+                                    f"admin:{site.secret(CENTRE, 'admin-password').read_text()}", site.secret(CENTRE, "truststore"))
+
+    def complete() -> list[int]:
+        found = connection.execute(f"""SELECT count(*), count(DISTINCT win) FROM (SELECT {AVRO_BID} FROM lake.topics.bids)
+                                       GROUP BY region ORDER BY region""").fetchall()
+        expected = [(one["won"], one["won"]) for one in counts["regions"]]
+        assert found == expected, f"rows and different bids: {found}, not {expected}"
+        return [rows for rows, _ in found]
+    return eventually("the table has each winning bid once", complete, patience)

@@ -93,14 +93,14 @@ def account_signature(account: str, key: str) -> str:
 
 
 @contextlib.contextmanager
-def azurite(directory: pathlib.Path, port: int) -> Iterator[list[Login]]:
+def azurite(directory: pathlib.Path, port: int, *options: str) -> Iterator[list[Login]]:
     account, key = "backups", base64.b64encode(secrets.token_bytes(64)).decode()
     endpoint, signature = f"https://127.0.0.1:{port}/{account}", account_signature(account, key)
     certificate, private_key = directory / "certificate.pem", directory / "key.pem"
     subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-addext",
                     "subjectAltName=IP:127.0.0.1", "-keyout", private_key, "-out", certificate], check=True, capture_output=True)
     command = ["azurite-blob", "--blobHost", "127.0.0.1", "--blobPort", port, "--inMemoryPersistence", "--disableTelemetry", "--silent",
-               "--oauth", "basic", "--cert", certificate, "--key", private_key]
+               "--oauth", "basic", "--cert", certificate, "--key", private_key, *options]
     (directory / "signature").write_text(f"?{signature}\r\n", encoding="utf-16")
     (directory / "federated").write_text(identities.FEDERATED_TOKEN)
     with running(directory, port, command, AZURITE_ACCOUNTS=f"{account}:{key}"), identities.serving(port + 1) as service:
