@@ -1997,7 +1997,7 @@ components:
       properties:
         table: {type: string, description: The name of its topic.}
         kind: {type: [string, 'null'], enum: [records, latest, null]}
-        state: {type: string, enum: [starting, backfilling, following, stalled, stopped]}
+        state: {type: string, enum: [starting, backfilling, following, stalled, stopped, dropping]}
         rows: {type: [integer, 'null']}
         files: {type: [integer, 'null']}
         size_bytes: {type: [integer, 'null']}

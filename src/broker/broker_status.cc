@@ -11,7 +11,8 @@ namespace tributary::broker {
 
 namespace {
 
-// A call to the store repeats its request for a minute, and the admin port has few threads.
+// A call to the store repeats its request for a minute, and the admin port has few threads. The store's error
+// may name a table that the caller must not see.
 template <typename Item>
 Result<Item> await_store(ArchiveCache& cache, std::function<Result<Item>()> read) {
   constexpr int kSecondsIfFailing = 3, kMostSeconds = 15;
@@ -22,7 +23,7 @@ Result<Item> await_store(ArchiveCache& cache, std::function<Result<Item>()> read
   });
   for (int waited = 1; future.wait_for(std::chrono::seconds(1)) != std::future_status::ready; ++waited) {
     if (waited >= (cache.store().delay().empty() ? kMostSeconds : kSecondsIfFailing))
-      return tl::unexpected(cache.silence());
+      return fail(Errc::kIo, "the object store is unavailable; 'tributary table list' shows why");
   }
   return future.get();
 }
@@ -41,8 +42,9 @@ NodeId Broker::node_id() const { return impl_->node.node_id; }
 Result<std::vector<std::string>> Broker::list_tables() const {
   const ArchiveService& archive = impl_->services.archive;
   if (!archive.store) return std::vector<std::string>();
-  return await_store<std::vector<std::string>>(
-      *archive.cache, [&archive] { return table::list_tables(*archive.store, archive.node.cluster_id); });
+  return await_store<std::vector<std::string>>(*archive.cache, [&archive] {
+    return table::list_tables(*archive.store, archive.node.cluster_id, table::Dropped::kOmitted);
+  });
 }
 
 Result<Broker::TableVersion> Broker::load_table(const std::string& topic) const {

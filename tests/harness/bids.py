@@ -45,7 +45,9 @@ def generator(site: Site, rate: int, seconds: int, linger_ms: int, age_ms: int, 
 
     count = len(site.regions)
     usual_batch = rate * linger_ms // count // 1000  # the sizes differ a little, so that the regions do not send in step
-    plan = {"rate": rate, "seconds": seconds, "warm_up": warm_up, "age_ms": age_ms, "centre": site.client(CENTRE, "billing") | group,
+    quiet = {"log_level": "2"}  # a broker of the centre may be killed on purpose
+    plan = {"rate": rate, "seconds": seconds, "warm_up": warm_up, "age_ms": age_ms,
+            "centre": site.client(CENTRE, "billing") | group | quiet,
             "partitions": site.description["kinds"]["edge"]["topics"]["bids"]["partitions"],
             "regions": [region(name, max(1, usual_batch + number - count // 2)) for number, name in enumerate(site.regions)]}
     with subprocess.Popen([*DIES_WITH_US, BIN / "platform_bids"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:

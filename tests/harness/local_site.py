@@ -198,7 +198,8 @@ class Site:
                     yield answer.read().decode()
 
     def pids(self, *clusters: str) -> list[int]:
-        return [broker.process.pid for broker in self.brokers if broker.process and broker.cluster in clusters]
+        return [broker.process.pid for broker in self.brokers
+                if broker.process and broker.process.returncode is None and broker.cluster in clusters]
 
 
 def sum_of(pages: Iterable[str], series: str) -> float:

@@ -1,6 +1,6 @@
 // Where the tables of a cluster are in the archive's store:
 //
-//   tables/CLUSTER/@names/TOPIC                               empty; the list of tables
+//   tables/CLUSTER/@names/TOPIC                               the list; empty unless it is dropped
 //   tables/CLUSTER/TOPIC/metadata/VERSION.metadata.json       the highest counts; if empty, there is no table
 //   tables/CLUSTER/TOPIC/UUID/metadata/VERSION-TOKEN-N.avro   manifests and manifest lists
 //   tables/CLUSTER/TOPIC/UUID/data/VERSION-TOKEN-N.parquet
@@ -25,7 +25,10 @@ struct Place {
   std::string name_key() const;
 };
 
-Result<std::vector<std::string>> list_tables(archive::ObjectStore& store, const std::string& cluster_id);
+// A dropped table keeps its name until nothing is left of it, so that any broker can finish that work.
+enum class Dropped : uint8_t { kOmitted, kListed };
+Result<std::vector<std::string>> list_tables(archive::ObjectStore& store, const std::string& cluster_id,
+                                             Dropped dropped = Dropped::kListed);
 
 struct Head {
   int64_t version = 0;

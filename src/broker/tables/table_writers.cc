@@ -255,11 +255,13 @@ std::vector<reports::TableFacts> TableWriters::facts() const {
   const int64_t late_ns = node_.clock.monotonic_ns() - std::chrono::nanoseconds(kLongTurn).count();
   const Lock lock(mutex_);
   std::vector<reports::TableFacts> all;
+  for (const auto& [topic, request] : requests_)
+    all.push_back({topic, std::string(name_of(request.kind)), "starting"});
   for (const auto& [topic, task] : tasks_) {
     if (!task->facts.broker) continue;
     reports::TableFacts& facts = all.emplace_back(task->facts);
     if (delay.empty() || !task->has_turn || task->has_turn_since_ns > late_ns) continue;
-    facts.problem = delay.substr(0, kLongestTableProblem);
+    facts.problem = "the object store is unavailable: " + delay.substr(0, kLongestTableProblem);
     if (facts.state == "following" || facts.state == "backfilling") facts.state = "stalled";
   }
   return all;

@@ -29,6 +29,13 @@ Result<NewestVersion> find_newest(const Place& place, int64_t known) {
   return newest;
 }
 
+// Changes the name of a dropped table. A new table may have been created meanwhile.
+Status set_name(const Place& place, int64_t dropped, const std::function<Status()>& change) {
+  TRIBUTARY_TRY(change());
+  TRIBUTARY_ASSIGN(const NewestVersion newest, find_newest(place, dropped));
+  return newest.is_table ? place.store.replace(place.name_key(), {}) : Status{};
+}
+
 // The names of the files that are written for or by an outside catalog have no version.
 Status remove_published_files(const Place& place) {
   std::vector<std::string> keys;
@@ -52,12 +59,13 @@ std::string Place::folder() const { return fmt::format("{}/{}/{}/", kTablesFolde
 
 std::string Place::name_key() const { return names_folder(cluster_id) + topic; }
 
-Result<std::vector<std::string>> list_tables(archive::ObjectStore& store, const std::string& cluster_id) {
+Result<std::vector<std::string>> list_tables(archive::ObjectStore& store, const std::string& cluster_id,
+                                             Dropped dropped) {
   const std::string folder = names_folder(cluster_id);
   std::vector<std::string> names;
   TRIBUTARY_TRY(archive::list_all(store, {folder, "", ""}, [&](const archive::Listing& part) {
     for (const archive::Listing::Object& object : part.objects)
-      names.push_back(object.key.substr(folder.size()));
+      if (object.size == 0 || dropped == Dropped::kListed) names.push_back(object.key.substr(folder.size()));
   }));
   return names;
 }
@@ -109,16 +117,15 @@ Status drop_table(const Place& place) {
 }
 
 Status purge_table(const Place& place, int64_t dropped) {
+  TRIBUTARY_TRY(
+      set_name(place, dropped, [&] { return place.store.replace(place.name_key(), as_bytes("dropped")); }));
   const std::string kept = place.version_key(dropped);
   return remove_files(place, place.folder(), dropped, [&](const std::string& key) { return key == kept; });
 }
 
-// A new table may have been created meanwhile.
 Status forget_table(const Place& place, int64_t dropped) {
   TRIBUTARY_TRY(remove_published_files(place));
-  TRIBUTARY_TRY(place.store.remove(place.name_key()));
-  TRIBUTARY_ASSIGN(const NewestVersion newest, find_newest(place, dropped));
-  return newest.is_table ? place.store.put(place.name_key(), {}) : Status{};
+  return set_name(place, dropped, [&] { return place.store.remove(place.name_key()); });
 }
 
 Status remove_files(const Place& place, const std::string& prefix, int64_t version,

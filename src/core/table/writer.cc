@@ -102,13 +102,16 @@ Status Writer::publish() {
   if (is_published()) return {};
   TRIBUTARY_TRY(refresh());
   if (const Status done = table::publish(table_, *options_.outside); !done)
-    return fail(done.error().code, "it is not published: " + done.error().message);
+    return fail(done.error().code,
+                (table_.exists() ? "it is not published: " : "it is still in the outside catalog: ") +
+                    done.error().message);
   published_ = table_.version();
   return {};
 }
 
 Status Writer::list_name() {
-  if (table_.exists() && !is_listed_) TRIBUTARY_TRY(table_.place().store.put(table_.place().name_key(), {}));
+  if (table_.exists() && !is_listed_)
+    TRIBUTARY_TRY(table_.place().store.replace(table_.place().name_key(), {}));
   is_listed_ = table_.exists();
   return {};
 }

@@ -136,6 +136,7 @@ TEST_F(PublishedTable, IsReplacedByItsSuccessor_AndRemovedByADrop) {
   catalog_.is_down = true;
   EXPECT_FALSE(settle());
   EXPECT_THAT(keys_with(".parquet"), IsEmpty());
+  EXPECT_THAT(list_tables(store_, "c", Dropped::kOmitted).value(), IsEmpty());
   catalog_.is_down = false;
   writer_ = new_writer();
   must_settle();

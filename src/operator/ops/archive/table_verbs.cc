@@ -56,11 +56,6 @@ auto ask_store_briefly(Session& session, const auto& question, const auto&... ar
   return ask_archive(side, question, argument...);
 }
 
-// Other problems concern its maintenance or an outside catalog.
-bool is_held_up(const TableFacts& written) {
-  return !written.problem.empty() && written.state != "following" && written.state != "backfilling";
-}
-
 // Its writer knows more than the store, unless it has only just taken the table over.
 TableRow row_of(Session& session, TableFacts written, const TableFacts& stored) {
   const bool is_taken_over =
@@ -122,21 +117,20 @@ Json to_json(const DroppedTable& table) { return {{"table", table.topic}, {"rows
 Result<std::vector<TableRow>> table_list(Session& session, const TableListOptions&) {
   session.report.begin_footnotes();
   TRIBUTARY_ASSIGN(TablesByName tables, read_written_tables(session));
-  // While the store fails, the writers' problems say more than another error.
-  bool is_store_asked = std::ranges::none_of(tables, [](const auto& one) { return is_held_up(one.second); });
-  if (is_store_asked) {
-    const auto names = ask_store_briefly(session, reports::kStoredTables);
-    if (!names) session.report.failure("the list may be incomplete", names.error().message);
-    for (const std::string& name : names.value_or(reports::List<std::string>()).items)
-      tables[name].topic = name;
-    is_store_asked = names.has_value();
-  }
+  const auto listed = ask_store_briefly(session, reports::kStoredTables);
+  if (!listed && tables.empty()) return tl::unexpected(listed.error());
+  if (!listed) session.report.failure("the list may be incomplete", listed.error().message);
+  std::set<std::string> names;
+  if (listed) names.insert(listed->items.begin(), listed->items.end());
+  for (const std::string& name : names) tables[name].topic = name;
   std::vector<TableRow> rows;
   for (auto& [name, written] : tables) {
-    const auto stored = written.rows || !is_store_asked ? reports::StoredTable()
-                                                        : ask_archive(session, reports::kStoredTable, {name});
+    const auto stored = written.rows || !listed ? reports::StoredTable()
+                                                : ask_archive(session, reports::kStoredTable, {name});
     if (!stored) session.report.failure(fmt::format("table {}", name), stored.error().message);
     TableRow row = row_of(session, std::move(written), stored ? stored->facts : TableFacts());
+    if (!listed && row.facts.problem.empty()) row.facts.problem = listed.error().message;
+    if (row.facts.state.empty() && stored && names.contains(name)) row.facts.state = "dropping";
     if (!row.facts.state.empty()) rows.push_back(std::move(row));
   }
   if (rows.empty() && !session.report.failed())
@@ -149,7 +143,8 @@ Result<DescribedTable> table_describe(Session& session, const TableOptions& opti
   TRIBUTARY_ASSIGN(TablesByName tables, read_written_tables(session));
   const auto asked = ask_store_briefly(session, reports::kStoredTable, reports::OneTable{options.topic});
   if (!asked && tables[options.topic].state.empty()) return tl::unexpected(asked.error());
-  if (!asked) session.report.failure(fmt::format("table {}", options.topic), asked.error().message);
+  if (std::string& problem = tables[options.topic].problem; !asked && problem.empty())
+    problem = asked.error().message;
   reports::StoredTable stored = asked.value_or(reports::StoredTable());
   TableRow row = row_of(session, tables[options.topic], stored.facts);
   if (row.facts.state.empty()) return no_such_table(options.topic);
@@ -182,15 +177,20 @@ Result<VerifiedTable> table_verify(Session& session, const TableOptions& options
 }
 
 Result<DroppedTable> table_drop(Session& session, const TableOptions& options) {
+  TRIBUTARY_ASSIGN(const auto told, ask_every_archive(session, reports::kWrittenTables.key()));
+  for (const ArchiveAnswer& answer : told) {
+    const auto written = answer.as<reports::List<TableFacts>>();
+    const auto asks_for_it = [&](const TableFacts& one) { return one.topic == options.topic && !one.broker; };
+    if (written && std::ranges::any_of(written->items, asks_for_it))
+      return fail(
+          Errc::kInvalidArgument,
+          fmt::format(
+              "the topic {0} still asks for this table; first run 'tributary topic alter-config {0} "
+              "--set tributary.table=none', or if you have just deleted it, wait until the table has stopped",
+              options.topic));
+  }
   TRIBUTARY_ASSIGN(const auto names, ask_archive(session, reports::kStoredTables));
   if (std::ranges::count(names.items, options.topic) == 0) return no_such_table(options.topic);
-  TRIBUTARY_ASSIGN(const auto written, ask_archive(session, reports::kWrittenTables));
-  const auto asks_for_it = [&](const TableFacts& one) { return one.topic == options.topic && !one.broker; };
-  if (std::ranges::any_of(written.items, asks_for_it))
-    return fail(Errc::kInvalidArgument,
-                fmt::format("the topic {0} still asks for this table; first run 'tributary topic "
-                            "alter-config {0} --set tributary.table=none'",
-                            options.topic));
   if (is_protected_topic(session, options.topic))
     return fail(
         Errc::kInvalidArgument,
@@ -212,7 +212,8 @@ Result<DroppedTable> table_drop(Session& session, const TableOptions& options) {
     return fail(Errc::kUnsupported,
                 fmt::format("cannot drop the table {}: {}", options.topic, answers.front().fault));
   session.report.begin_footnotes();
-  session.report.footnote("the brokers now delete its files; 'tributary table list' fails if they cannot");
+  session.report.footnote(
+      "the brokers now delete its files; until then, 'tributary table list' shows it as dropping");
   return dropped;
 }
 

@@ -246,6 +246,10 @@ void outside_catalog_is_down(Site& site) {
   expect_rows(Range{0, 10});
   EVENTUALLY(says(site.attempt("table list"), 1, {"not published", "no response from the catalog"}));
   EXPECT(listed(site)["state"] == "following" && !site.is_healthy());
+  site.tool("topic delete orders");
+  EVENTUALLY(site.attempt("table drop orders"));
+  EVENTUALLY(says(site.attempt("table list"), 1, {"still in the outside catalog"}));
+  EXPECT(listed(site)["state"] == "dropping" && keys_with({".parquet"}).empty());
 }
 
 void table_needs_an_archive(Site& site) {

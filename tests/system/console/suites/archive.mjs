@@ -39,7 +39,8 @@ async function spanOf(page) {
 }
 
 export const tests = {
-  async "shows the table of a topic, also after the topic is deleted"({ cluster, open }) {
+  async "shows the table of a topic, also after the topic is deleted"({ cluster, open, allowStatus }) {
+    allowStatus(404, /topics\/eu.sales\//);
     await createOrders(cluster, "eu.sales", 30);
     const page = await open(cluster.url("topics/eu.sales/table"));
     await shows(page.getByRole("main"), "has no Iceberg table", "tributary.table=records -- eu.sales");
