@@ -7,6 +7,7 @@
 #include <set>
 
 #include "access/lockouts.h"
+#include "access/rules_to_remove.h"
 #include "common/wording.h"
 #include "tributary/base/text.h"
 #include "tributary/ops/user_verbs.h"
@@ -189,7 +190,8 @@ Result<AccessRules> select_rules(Session& session, const AclOptions& typed, bool
     if (!names_operations(options)) operations = {kAny};
     for (const AclOperation operation : operations) filters.emplace_back(filter).operation = operation;
   }
-  TRIBUTARY_ASSIGN(AccessRules rules, list_rules(session.cluster(), filters));
+  TRIBUTARY_ASSIGN(AccessRules rules, covering ? list_rules(session.cluster(), filters)
+                                               : list_rules_to_remove(session.cluster(), filters));
   const std::vector<std::string>& principals = options.principals;
   const auto is_host = [&](const Rule& rule) {
     return std::ranges::any_of(options.hosts, [&](const auto& host) {

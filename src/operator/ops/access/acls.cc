@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "access/rules_to_remove.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/control/access_rules.h"
 #include "tributary/reports/node.h"
@@ -91,6 +92,19 @@ Result<AccessRules> list_rules(Cluster& cluster, std::span<const security::RuleF
     }
   }
   return AccessRules(found.begin(), found.end());
+}
+
+Result<AccessRules> list_rules_to_remove(Cluster& cluster, std::span<const security::RuleFilter> filters) {
+  TRIBUTARY_ASSIGN(const AccessRules first, list_rules(cluster, filters));
+  std::set<Rule> all(first.begin(), first.end());
+  TRIBUTARY_ASSIGN(const Metadata metadata, cluster.metadata(std::vector<std::string>{}));
+  Cluster hasty = cluster.with_timeout(std::chrono::seconds(2));
+  for (const BrokerInfo& broker : metadata.brokers) {
+    const auto own = list_rules(hasty, filters, broker.id);
+    if (own) all.insert(own->begin(), own->end());
+    if (!own && own.error().code == Errc::kCancelled) return own;
+  }
+  return AccessRules(all.begin(), all.end());
 }
 
 // Denials go first, so that no moment allows what they forbid.

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "access/own_user.h"
+#include "access/rules_to_remove.h"
 #include "tributary/base/text.h"
 #include "tributary/client/kafka_error.h"
 #include "tributary/crypto/scram.h"
@@ -177,7 +178,7 @@ void note_http_users(Session& session, const std::vector<BrokerAccess>& brokers,
 Result<AccessRules> permissions_of(Session& session, const std::string& name) {
   const std::string principal = "User:" + name;
   const security::RuleFilter own{.principal = principal, .permission = security::AclPermission::kAllow};
-  auto rules = list_rules(session.cluster(), {&own, 1});
+  auto rules = list_rules_to_remove(session.cluster(), {&own, 1});
   return rules || rules.error().code != Errc::kUnsupported ? rules : AccessRules();
 }
 

@@ -257,6 +257,20 @@ void tool_goes_on_to_the_next_address(Site& site) {
   both.expect_records("orders", Range{0, 6});
 }
 
+void lagging_broker_hides_no_rule(Site& site) {
+  site.settings.insert({{"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
+                        {"super.users", "User:ANONYMOUS"}});
+  site.separate({1}, {2, 3, 4});
+  site.form({1, 2, 3, 4});
+  site.via(2).tool("acl add User:anna -o describe -t orders");
+  EVENTUALLY(has(site.via(4).tool("acl list"), "anna"));
+  site.cut(1, 4);
+  site.via(2).tool("acl add User:anna -o read -t orders");
+  EVENTUALLY(has(site.via(2).tool("acl list"), "READ"));
+  const Outcome removal = site.via(4).attempt("acl remove User:anna --dry-run");
+  EXPECT(has(removal.output, "READ") && has(removal.output, "DESCRIBE"));
+}
+
 const Subject kSubject("guards",
                        {SCENARIO(shorter_retention_is_counted), SCENARIO(default_in_minutes_is_counted),
                         SCENARIO(brokers_with_other_defaults), SCENARIO(group_beyond_an_estimate_is_named),
@@ -264,7 +278,7 @@ const Subject kSubject("guards",
                         SCENARIO(seeks_trims_and_deletions_are_counted), SCENARIO(nodes_keep_their_user),
                         SCENARIO(nodes_keep_their_rights), SCENARIO(rules_say_who_is_locked_out),
                         SCENARIO(principals_mean_what_is_typed), SCENARIO(check_asks_all_brokers),
-                        SCENARIO(tool_goes_on_to_the_next_address)});
+                        SCENARIO(lagging_broker_hides_no_rule), SCENARIO(tool_goes_on_to_the_next_address)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::guards
