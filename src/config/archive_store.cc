@@ -79,12 +79,14 @@ void check_time_zone(const Values& values, std::vector<Complaint>& found) {
 }
 
 void check_table_catalog(const Values& values, bool has_store, std::vector<Complaint>& found) {
-  const auto name_of = [](std::string_view end) {
+  const auto setting = [](std::string_view end) {
     return std::ranges::find(broker_settings(), fmt::format("tributary.table.catalog.{}", end),
-                             &Setting::name)
-        ->name;
+                             &Setting::name);
   };
-  const auto has = [&](std::string_view end) { return !values.get_string(name_of(end)).empty(); };
+  const auto name_of = [&](std::string_view end) { return setting(end)->name; };
+  const auto has = [&](std::string_view end) {
+    return values.get_string(name_of(end)) != setting(end)->default_value;
+  };
   const auto require = [&](bool is_right, std::string_view end, std::string_view fault) {
     if (!is_right) found.push_back({name_of(end), fmt::format("{}: {}", name_of(end), fault)});
   };
@@ -102,10 +104,9 @@ void check_table_catalog(const Values& values, bool has_store, std::vector<Compl
   require(!has("url") || has_store, "url",
           fmt::format("tables need an archive; set {}", kAnyArchiveStoreSetting));
   for (const std::string_view end : {"ca.file", "client.id", "namespace", "token", "warehouse"})
-    require(!values.is_set(name_of(end)) || has("url"), end, "it needs tributary.table.catalog.url");
+    require(!has(end) || has("url"), end, "it needs tributary.table.catalog.url");
   for (const std::string_view end : {"client.secret", "scope", "token.url"})
-    require(!values.is_set(name_of(end)) || has("client.id"), end,
-            "it needs tributary.table.catalog.client.id");
+    require(!has(end) || has("client.id"), end, "it needs tributary.table.catalog.client.id");
   require(!has("client.id") || has("client.secret"), "client.id",
           "it needs tributary.table.catalog.client.secret");
   require(!has("client.id") || !has("token"), "token", "set either a token or a client, not both");
