@@ -253,6 +253,10 @@ def archive(cluster: Cluster) -> None:
                    lambda: api.ask("POST restore", topics=["orders"], into="old", dry_run=True)[0]["deleted"])
         api.change("POST restore", api.watch("topics", "name"), topics=["orders"], into="old", to=str(hour(1)))
         cluster.expect_records("old", range(100))
+        api.refuses(404, "no table old", "GET topics/old/table")
+        cluster.tool("topic", "alter-config", "old", "--set", "tributary.table=records")
+        eventually("the table is written", lambda: api.watch("tables", "table", "rows")() == ["old", 100])
+        assert "value_text" in values_of(api.ask("GET topics/old/table")["columns"], ("name",))
 
 
 SCENARIOS = (topics_and_settings, groups, schemas, transactions, users_rules_and_quotas, brokers_and_quorum, links, archive)
