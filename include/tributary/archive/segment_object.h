@@ -164,17 +164,23 @@ Status remove_marks_below(ObjectStore& store, const PartitionAddress& address, c
 // The mark is tiering-EPOCH-NUMBER-START, or tiering-EPOCH-NUMBER.
 Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const TieringMark& mark);
 
+// After a trim, a leader's first object can begin within a batch. It has that batch whole, so a reader that
+// goes on with it omits the batch from the object before. A reader that stops at `until` must keep it.
+enum class LastBatch : uint8_t { kOmittedIfCut, kKept };
+
 // Returns the batches of an object that have records in [from, until). Fails with kCorruption if the object
 // is damaged or cut.
 Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAddress& address,
-                                          const SegmentObject& object, Offset from, Offset until);
+                                          const SegmentObject& object, Offset from, Offset until,
+                                          LastBatch last = LastBatch::kOmittedIfCut);
 // The same batches, and the transactions among them that were aborted.
 struct SegmentContent {
   std::vector<uint8_t> batches;
   std::vector<storage::AbortedTransaction> aborted;
 };
 Result<SegmentContent> read_segment(ObjectStore& store, const PartitionAddress& address,
-                                    const SegmentObject& object, Offset from, Offset until);
+                                    const SegmentObject& object, Offset from, Offset until,
+                                    LastBatch last = LastBatch::kOmittedIfCut);
 
 // Returns the first offset from which on the log has to be archived, if `objects` are stored already. Objects
 // with records that the log never had, or lost in an unclean election, do not count.

@@ -172,7 +172,8 @@ Result<SegmentContent> read_group(ObjectStore& store, const PartitionAddress& ad
        piece = timeline.find(piece->until)) {
     const Piece read{piece->object, std::max(piece->from, decision.from),
                      std::min(piece->until, decision.until)};
-    TRIBUTARY_ASSIGN(auto part, read_segment(store, address, read.object, read.from, read.until));
+    const LastBatch last = read.until == decision.until ? LastBatch::kKept : LastBatch::kOmittedIfCut;
+    TRIBUTARY_ASSIGN(auto part, read_segment(store, address, read.object, read.from, read.until, last));
     if (!piece->object.has_txn_index && piece->until <= decision.until)  // it may be lost
       TRIBUTARY_TRY(check_txn_index(store, address.prefix(), timeline, *piece, part.batches, {}));
     TRIBUTARY_ASSIGN(const auto aborted,

@@ -324,7 +324,10 @@ Status mark_tiering(ObjectStore& store, const PartitionAddress& address, const T
 }
 
 Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAddress& address,
-                                          const SegmentObject& object, Offset from, Offset until) {
+                                          const SegmentObject& object, Offset from, Offset until,
+                                          LastBatch last) {
+  const bool keeps_last =
+      last == LastBatch::kKept || object.folder;  // a restored log can begin within a batch
   const std::string key = object.key(address.prefix());
   TRIBUTARY_ASSIGN(std::vector<uint8_t> batches, store.get(key, 0, UINT64_MAX));
   size_t begin = 0, end = 0;
@@ -334,8 +337,7 @@ Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAdd
     if (!batch || !batch->crc_matches())
       return fail(Errc::kCorruption, fmt::format("{} is corrupt at position {}", key, end));
     next = batch->next_offset();
-    // It would overlap what another leader has written there. But a restored log can begin within a batch.
-    if (next > until && (!object.folder || batch->base_offset() >= until)) break;
+    if (next > until && (!keeps_last || batch->base_offset() >= until)) break;
     end += batch->size();
     if (next <= from) begin = end;
   }
@@ -346,9 +348,9 @@ Result<std::vector<uint8_t>> read_batches(ObjectStore& store, const PartitionAdd
 }
 
 Result<SegmentContent> read_segment(ObjectStore& store, const PartitionAddress& address,
-                                    const SegmentObject& object, Offset from, Offset until) {
+                                    const SegmentObject& object, Offset from, Offset until, LastBatch last) {
   SegmentContent content;
-  TRIBUTARY_ASSIGN(content.batches, read_batches(store, address, object, from, until));
+  TRIBUTARY_ASSIGN(content.batches, read_batches(store, address, object, from, until, last));
   if (object.has_txn_index) {
     TRIBUTARY_ASSIGN(const auto txn_index, store.get(object.txn_index_key(address.prefix()), 0, UINT64_MAX));
     for (const auto& aborted : storage::decode_txn_index(txn_index)) {

@@ -37,6 +37,21 @@ TEST_F(TableWriter, RevivesNoTrimmedRecord_AndKeepsThoseTrimmedLater) {
   EXPECT_THAT(column("value_text"), ElementsAre("b", "c"));
 }
 
+TEST_F(TableWriter, GetsAllRecordsOfABatch_InWhichATrimmedLeaderBeginsItsUploads) {
+  create(Kind::kRecords);
+  upload_values({"a"});
+  must_settle();
+  std::vector<uint8_t> batches = store_.get(upload_values({"b", "c"}), 0, UINT64_MAX).value();
+  cut(3);
+  const std::string later = upload_values({"d"});
+  batches.append_range(store_.get(later, 0, UINT64_MAX).value());
+  ASSERT_TRUE(store_.remove(later));
+  ASSERT_TRUE(store_.put(archive::describe(batches, 2, 4, 99)->key(address().prefix()), batches));
+  must_settle();
+  EXPECT_THAT(column("value_text"), ElementsAre("a", "b", "c", "d"));
+  EXPECT_EQ(verify().matched, 4);
+}
+
 TEST_F(TableWriter, WaitsAtAGap_UntilItIsAccepted) {
   create(Kind::kRecords);
   upload_values({"a"});
