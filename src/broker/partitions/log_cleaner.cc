@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "partitions/full_disks.h"
 #include "partitions/log_scrubber.h"
 #include "partitions/partition_manager.h"
 #include "partitions/replica_moves.h"
@@ -25,20 +24,20 @@ constexpr double kMebibyte = 1 << 20;
 
 double mebibytes(uint64_t bytes) { return static_cast<double>(bytes) / kMebibyte; }
 
-// Records that are exported wait for their upload, unless the disk is filling.
-Offset compactable_end(const replica::Partition& partition, const FullDisks& disks) {
-  const bool waits = partition.is_exported && !disks.is_filling(partition.log().directory());
-  return std::min(partition.high_watermark(), waits ? partition.tombstones_kept_from() : INT64_MAX);
+// Records that are exported wait for their upload even on a full disk, because nothing would show the loss.
+Offset compactable_end(const replica::Partition& partition) {
+  return std::min(partition.high_watermark(),
+                  partition.is_exported ? partition.tombstones_kept_from() : INT64_MAX);
 }
 
-std::vector<CleanerCandidate> collect_candidates(const FullDisks& disks, Shard& shard) {
+std::vector<CleanerCandidate> collect_candidates(Shard& shard) {
   const TimestampMs now = shard.node().clock.wall_ms();
   std::vector<CleanerCandidate> found;
   shard.for_each_partition([&](replica::Partition& partition) {
     const storage::Log& log = partition.log();
     if (!log.config().compact_policy || log.is_being_cleaned()) return;
     found.push_back({partition.topic_id(), shard.index(), log.name(), log.directory(),
-                     log.cleanable(now, compactable_end(partition, disks)), 0, log.checkpoint_lags()});
+                     log.cleanable(now, compactable_end(partition)), 0, log.checkpoint_lags()});
   });
   return found;
 }
@@ -104,7 +103,7 @@ void LogCleaner::look_later() {
 }
 
 void LogCleaner::gather(Checkpoint checkpoint) {
-  const auto collect = [this](Shard& shard) { return collect_candidates(*service_.full_disks, shard); };
+  const auto collect = [](Shard& shard) { return collect_candidates(shard); };
   ask_shards(node_, collect, [this, checkpoint](std::vector<Candidates>& by_shard) {
     const auto all = std::make_shared<Candidates>();
     for (Candidates& some : by_shard) std::ranges::move(some, std::back_inserter(*all));
@@ -190,7 +189,7 @@ void LogCleaner::begin(const CleanerCandidate& candidate) {
     if (auto* partition = shard.find_partition(candidate.topic_id, candidate.name.partition)) {
       options.tombstones_kept_from = partition->tombstones_kept_from();
       options.waits_for_all_copies = partition->may_fail_back;
-      cleaning = partition->log().begin_cleaning(options, compactable_end(*partition, *service_.full_disks));
+      cleaning = partition->log().begin_cleaning(options, compactable_end(*partition));
     }
     net::post(node_.control, [this, candidate, cleaning = std::move(cleaning)]() mutable {
       started(candidate, std::move(cleaning));

@@ -147,7 +147,12 @@ Result<DescribedTable> table_describe(Session& session, const TableOptions& opti
     problem = asked.error().message;
   reports::StoredTable stored = asked.value_or(reports::StoredTable());
   TableRow row = row_of(session, tables[options.topic], stored.facts);
-  if (row.facts.state.empty()) return no_such_table(options.topic);
+  if (row.facts.state.empty()) {
+    TRIBUTARY_ASSIGN(const auto names, ask_store_briefly(session, reports::kStoredTables));
+    if (!std::ranges::contains(names.items, options.topic)) return no_such_table(options.topic);
+    row.facts.topic = options.topic;
+    row.facts.state = "dropping";
+  }
   return DescribedTable{std::move(row), std::move(stored)};
 }
 

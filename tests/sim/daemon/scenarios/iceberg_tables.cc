@@ -172,7 +172,10 @@ void only_a_drop_deletes_rows(Site& site) {
   site.tool("topic alter-config orders --set tributary.protected=false");
   site.tool("table drop orders --dry-run");
   THROUGHOUT(5 * kSecond, values_in("orders") == rows);
+  deny("DELETE", ".parquet");
   site.tool("table drop orders");
+  EVENTUALLY(has(site.attempt("table describe orders").output, "dropping"));
+  admit_all();
   EVENTUALLY(keys_with({"tables/"}).size() == 1);
   EXPECT(site.json("table list").empty() &&
          says(site.attempt("table describe orders"), 1, {"no table orders"}));
@@ -186,6 +189,10 @@ void compaction_waits(Site& site) {
   for (int value = 0; value < 6; ++value) {
     site.feed(fmt::format("{}\n", value)).tool("produce orders -k key");
     os::sleep(5 * kSecond);
+  }
+  for (const bool is_full : {true, false}) {
+    for (const int node : {1, 2, 3}) site[node].disk("/disk0").set_full(is_full);
+    os::sleep(10 * kSecond);
   }
   admit_all();
   expect_rows(Range{0, 6});
