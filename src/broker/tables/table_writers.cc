@@ -255,6 +255,7 @@ std::vector<reports::TableFacts> TableWriters::facts() const {
   const int64_t late_ns = node_.clock.monotonic_ns() - std::chrono::nanoseconds(kLongTurn).count();
   const Lock lock(mutex_);
   std::vector<reports::TableFacts> all;
+  all.reserve(requests_.size() + tasks_.size());
   for (const auto& [topic, request] : requests_)
     all.push_back({topic, std::string(name_of(request.kind)), "starting"});
   for (const auto& [topic, task] : tasks_) {

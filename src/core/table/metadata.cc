@@ -157,6 +157,7 @@ struct WholeTable {
     using reports::RawJson;
     const Snapshot& current = table.current();
     std::vector<LoggedSnapshot> log;
+    log.reserve(table.snapshots.size());
     for (const Snapshot& one : table.snapshots) log.push_back({one.time, one.id});
     f("format-version", 2);
     stored.fields(f);

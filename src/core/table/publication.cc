@@ -77,7 +77,7 @@ constexpr std::string_view kWayOut =
 Status add_table(const Table& table, OutsideCatalog& catalog, const std::string& root) {
   const std::string key = table.key_of("metadata/published.metadata.json");
   TRIBUTARY_TRY(table.place().store.replace(key, as_bytes(json_text(published_form(table.metadata())))));
-  const Status added = catalog.add(table.place().topic, root + key);
+  Status added = catalog.add(table.place().topic, root + key);
   // The catalog has an entry of this name, and cannot load it.
   if (added || (added.error().code != Errc::kExists && added.error().code != Errc::kNotFound)) return added;
   return fail(Errc::kExists, fmt::format("{}. If the name is taken, {}", added.error().message, kWayOut));
