@@ -150,6 +150,16 @@ TEST_F(LogLossTest, RetentionJustBeforeACrash_IsNoLoss) {
   EXPECT_EQ(log_->start_offset(), 20);
 }
 
+TEST_F(LogLossTest, FirstSegmentDeletedSoonAfterRetention_IsAGap) {
+  reopen();
+  ASSERT_TRUE(log_->advance_start_offset(15, 40).value());
+  ASSERT_FALSE(log_->apply_retention(kNow, 40).value().empty());
+  remove(10);
+  options_.log_start_offset = 15;
+  options_.clean_shutdown = false;
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 15, 20, 35}));
+}
+
 TEST_F(LogLossTest, RaisedLogStartAfterACleanStop_IsAGap) {
   options_.log_start_offset = 25;
   EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 0, 25, 35}));

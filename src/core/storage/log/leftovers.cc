@@ -21,7 +21,9 @@ class Cleanup {
     TRIBUTARY_TRY(finish_swaps());
     return remove_orphans();
   }
-  Leftovers result() const { return {{names_.begin(), names_.end()}, was_changing_, orphans_, deleted_}; }
+  Leftovers result() const {
+    return {{names_.begin(), names_.end()}, was_changing_, orphans_, deleted_, deleted_bases_};
+  }
 
  private:
   Status remove(const std::string& name) {
@@ -57,6 +59,7 @@ class Cleanup {
       was_changing_ |= segment->suffix.ends_with(kDeletedSuffix) || segment->suffix.ends_with(kSwapSuffix);
       if (segment->suffix == std::string(kLogSuffix) + std::string(kDeletedSuffix)) {
         TRIBUTARY_ASSIGN(deleted_.emplace_back(), fs_.file_id(join_path(directory_, name)));
+        deleted_bases_.push_back(segment->base);
       }
       if (temporary) {
         TRIBUTARY_TRY(remove(name));
@@ -129,7 +132,7 @@ class Cleanup {
   const std::string& directory_;
   std::set<std::string> names_;
   bool was_changing_ = false;
-  std::vector<Offset> orphans_;
+  std::vector<Offset> orphans_, deleted_bases_;
   std::vector<uint64_t> deleted_;
 };
 

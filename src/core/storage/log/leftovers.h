@@ -12,6 +12,7 @@ struct Leftovers {
   bool was_changing = false;           // retention or the cleaner was removing segments
   std::vector<Offset> orphans;         // base offsets of indexes without a log, ascending
   std::vector<uint64_t> deleted;       // file ids of the *.log.deleted files
+  std::vector<Offset> deleted_bases;   // and their base offsets, ascending
 };
 
 // Removes *.deleted and *.cleaned files, finishes swaps that can be finished, and removes indexes without a

@@ -22,7 +22,8 @@ LossCheck::LossCheck(const LogOptions& options, const Leftovers& found)
       had_compacted_file_(std::ranges::count(found.remaining, kCompactedSegmentsFile) > 0),
       was_changing_(found.was_changing),
       orphans_(found.orphans),
-      deleted_(found.deleted) {}
+      deleted_(found.deleted),
+      deleted_bases_(found.deleted_bases) {}
 
 void LossCheck::note_epochs(const LeaderEpochCache& epochs) {
   if (epochs.entries().empty()) return;
@@ -91,6 +92,11 @@ bool LossCheck::may_be_retention(Offset first_base) const {
     if (std::ranges::count(deleted_, before.file_id) > 0) return true;
     is_recorded = true;
   }
+  // Retention renames a segment before its indexes, so these have lost theirs in another way.
+  const auto orphan = std::ranges::lower_bound(orphans_, first_base);
+  const auto renamed = std::ranges::lower_bound(deleted_bases_, first_base);
+  if (orphan != orphans_.begin() && renamed != deleted_bases_.begin() && orphan[-1] > renamed[-1])
+    return false;
   return was_changing_ && !is_recorded;
 }
 

@@ -32,6 +32,7 @@ class LossCheck {
   const bool was_changing_;
   const std::vector<Offset> orphans_;
   const std::vector<uint64_t> deleted_;
+  const std::vector<Offset> deleted_bases_;
   CompactedSegments recorded_;   // as the file has them
   CompactedSegments compacted_;  // as they are
   std::optional<Offset> first_epoch_start_;
