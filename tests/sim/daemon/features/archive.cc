@@ -2,6 +2,7 @@
 #include <snappy.h>
 
 #include "features/features.h"
+#include "tributary/base/text.h"
 #include "tributary/base/varint.h"
 #include "world/bucket.h"
 #include "world/kafka.h"
@@ -30,6 +31,7 @@ class Restores final : public Workload {
 
   void audit() override {
     await_archive(day_, topic_names(day_));
+    accept_unknown_ends();
     day_.insist(day_.region, "archive verify --deep");
     for (const Topic& topic : day_.ledger.topics())
       restore(*day_.dice.pick(day_.clusters()), topic, Wanted::kLive);
@@ -40,6 +42,24 @@ class Restores final : public Workload {
   }
 
  private:
+  // If a restored topic was deleted while all its replicas were recovering from a crash, none knows whether
+  // it has the last records. No other finding is accepted.
+  void accept_unknown_ends() const {
+    const Outcome verified = day_.region.tool("archive verify");
+    for (int number = 1; number <= count_; ++number) {
+      const std::string start = fmt::format("tributary: restored{}-", number);
+      Words lines = split(verified.errors, '\n');
+      std::erase_if(lines, [&](const std::string& line) {
+        return !line.starts_with(start) || line.contains("is normal");
+      });
+      const auto is_unknown_end = [](const std::string& line) {
+        return line.contains("no replica has recorded where its log ended");
+      };
+      if (!lines.empty() && std::ranges::all_of(lines, is_unknown_end))
+        day_.region.tool("archive verify restored{} --accept-gaps", number);
+    }
+  }
+
   void write_line(const std::string& topic, const std::string& line) const {
     // For a moment a broker may not know the new topic. Nothing is sent then.
     day_.eventually(

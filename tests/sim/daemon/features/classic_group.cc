@@ -35,6 +35,13 @@ class ClassicMember {
         group_.process(*message);
         uncommitted_[partition_of(*message)] = message->offset + 1;
       }
+      // librdkafka never starts these partitions. The manual says to restart such a consumer.
+      if (message && message->err != 0 &&
+          std::string_view(rd_kafka_message_errstr(message.get()))
+              .starts_with("Failed to fetch committed offsets")) {
+        say("librdkafka gives up: {}", rd_kafka_message_errstr(message.get()));
+        os::kill(os::current_process());
+      }
       if (os::now() < next_commit || uncommitted_.empty()) continue;
       commit(std::exchange(uncommitted_, {}));
       next_commit = os::after(2 * kSecond);
