@@ -62,6 +62,7 @@ tributary_room(core/link LINKS tributary_replica tributary_control tributary_rep
 tributary_room(core/declared COLD LINKS tributary_link tributary_crypto)
 tributary_room(core/archive COLD LINKS tributary_storage tributary_schema cctz nlohmann_json::nlohmann_json)
 tributary_room(core/table LINKS tributary_archive tributary_reports)
+tributary_room(core/erasure LINKS tributary_table tributary_link)
 
 tributary_room(io/transport LINKS tributary_config tributary_security tributary_crypto ssl)
 tributary_room(io/http COLD LINKS tributary_base curl nlohmann_json::nlohmann_json)
@@ -79,11 +80,11 @@ tributary_room(stores/hdfs COLD LINKS tributary_http nlohmann_json::nlohmann_jso
 tributary_room(stores COLD LINKS tributary_table tributary_config tributary_s3 tributary_azure tributary_gcs tributary_hdfs spdlog::spdlog)
 
 tributary_room(broker FOLDERS shard security cluster health controller partitions coordinators share_state groups transactions
-                              replication activity telemetry schemas links archive tables shares declarations api
-               LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_table tributary_admin
+                              replication activity telemetry schemas links archive tables erasures shares declarations api
+               LINKS tributary_control tributary_group tributary_txn tributary_replica tributary_link tributary_erasure tributary_admin
                      tributary_net tributary_declared tributary_reports tributary_registry
                TOGETHER api/fetch.* api/group.* api/list.* api/offset.* api/share.*
-               COLD_FOLDERS archive cluster controller declarations health partitions links security tables telemetry)
+               COLD_FOLDERS archive cluster controller declarations erasures health partitions links security tables telemetry)
 
 tributary_room(operator/platform COLD LINKS tributary_link tributary_transport nlohmann_json::nlohmann_json)
 tributary_room(operator/ops COLD FOLDERS common cluster moves access transactions topics groups records schemas links platform archive activity

@@ -178,6 +178,7 @@ GROUPS = {
     ],
     "iceberg": [
         script("interop/stores/tables", 500, needs="minio"),
+        script("interop/stores/erasure", 600, needs="minio store"),
         Suite("table-demo", 400, "examples/table-demo", "minio"),
         script("interop/stores/tables-java", 700, needs="java minio"),
         script("interop/stores/tables-clouds", 400, needs="azurite fake-gcs"),
@@ -300,7 +301,7 @@ MINUTES = {
     "failures": 20, "object-stores": 27, "kafka-data": 11, "kafka-client-tests": 14, "kafka-tool-tests": 29, "kafka-streams-tests": 11,
     "kafka-semantics": 16, "kafka-mixed": 23, "kafka-mixed-secure": 24, "kafka-controllers": 9, "tiered-clients": 11, "observability": 13,
     "helm": 24, "helm-releases": 14, "dcos": 20, "saltstack": 19, "simulators": 7, "injected-bugs": 10,
-    "iceberg": 4,
+    "iceberg": 7,
 }
 
 # Longer forms of suites that the groups run in parts, and tools for developers.

@@ -94,6 +94,7 @@ Status Broker::Impl::open_services() {
   services.transactions.open(directories.metadata_id);
   services.schemas.open();
   services.links.start();
+  services.erasures.open(options);
   return services.archive.open(options).map([this] { services.tables.open(options); });
 }
 
@@ -102,6 +103,7 @@ Status Broker::Impl::start_services(const control::ImagePtr& image) {
   services.archive.start(*image);
   services.declarations.start(options.declarations, image);
   services.schemas.follow(image);
+  services.erasures.follow(image);
   admin_access.follow(image);
   if (!config::has_role(values, "broker")) find_stranded_replicas(*image, node.node_id, node.problems);
   services.cluster.follow([this](const control::ImagePtr& next) { follow(next); });
@@ -123,6 +125,7 @@ Status Broker::Impl::begin_serving() {
   TRIBUTARY_TRY(cluster.wait_until_running());
   services.transactions.start();
   services.schemas.start(listeners.own_address());
+  services.erasures.start();
   listeners.log();
   catch_up.begin(config::has_role(values, "controller"));
   return {};
@@ -151,6 +154,7 @@ Status Broker::stop() {
     services.controller.hand_over();
   }
   impl.listeners.stop();
+  services.erasures.stop();
   services.tables.stop();
   services.archive.stop();
   services.partitions.stop();
@@ -201,6 +205,7 @@ void Broker::Impl::follow(const control::ImagePtr& image) {
   services.partitions.follow(image);
   services.links.agents->reconfigure(image);
   services.declarations.follow(image);
+  services.erasures.follow(image);
   silent_leaders.follow(image);
   services.coordinators.follow(*image);
   find_shared_addresses(*image, node.node_id, node.problems);

@@ -71,6 +71,19 @@ Result<archive::Listing> Bucket::list(const archive::ListRequest& request) {
   return listing;
 }
 
+Result<std::vector<std::string>> Bucket::list_old_versions(const std::string& prefix) {
+  Folder& folder = folder_of(prefix);
+  TRIBUTARY_ASSIGN(const std::string stored, folder.prefix.for_reading());
+  TRIBUTARY_ASSIGN(auto keys, client_.list_old_versions(stored + prefix.substr(folder.head.size())));
+  for (std::string& key : keys) key.replace(0, stored.size(), folder.head);
+  return keys;
+}
+
+Status Bucket::remove_old_versions(const std::string& key) {
+  TRIBUTARY_ASSIGN(const std::string stored, key_for_writing(key));
+  return client_.remove_old_versions(stored);
+}
+
 Result<std::string> Bucket::url() {
   TRIBUTARY_ASSIGN(const std::string prefix, archive_.prefix.for_reading());
   return client_.url(prefix);

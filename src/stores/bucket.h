@@ -16,6 +16,8 @@ class Bucket final : public archive::ObjectStore {
   Result<std::vector<uint8_t>> get(const std::string& key, uint64_t position, uint64_t size) override;
   Result<archive::Listing> list(const archive::ListRequest& request) override;
   Status remove(const std::string& key) override;
+  Result<std::vector<std::string>> list_old_versions(const std::string& prefix) override;
+  Status remove_old_versions(const std::string& key) override;
   archive::Traffic traffic() const override;
   Result<std::string> url() override;
   std::string name() const override { return client_.name(archive_.prefix.known()); }

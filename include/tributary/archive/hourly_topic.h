@@ -46,6 +46,8 @@ Result<std::vector<HourlyTopic>> list_namesakes(ObjectStore& store, const std::s
 
 // Records that the topic's files go to the target, after check_time_zone().
 Status note_place(const HourlyTarget& target, const HourlyTopic& topic);
+// Returns whether the topic has had files in another place than the target.
+bool has_files_elsewhere(const HourlyTarget& target, const HourlyTopicFolder& folder);
 // Fails if the cluster has written to the target's folder in another time zone: finished folders would get
 // the records of other hours. The first call stores the zone in CLUSTER/hourly-zone-CHECKSUM.
 Status check_time_zone(const HourlyTarget& target, const std::string& cluster_id);

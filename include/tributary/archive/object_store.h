@@ -58,6 +58,10 @@ class ObjectStore : public FileStore {
   virtual Result<Listing> list(const ListRequest& request) = 0;
   // Succeeds also if there is no such object.
   virtual Status remove(const std::string& key) = 0;
+  // Returns keys below the prefix of which a versioned bucket keeps an earlier content; not all if they are
+  // very many. remove() and replace() delete those contents too, but only if they can.
+  virtual Result<std::vector<std::string>> list_old_versions(const std::string& /*prefix*/) { return {}; }
+  virtual Status remove_old_versions(const std::string& /*key*/) { return {}; }
   virtual Traffic traffic() const { return {}; }
   // Returns what query engines put before a key to name its object, such as "s3://backup/kafka/".
   virtual Result<std::string> url() { return "store://"; }

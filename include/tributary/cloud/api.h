@@ -129,6 +129,8 @@ class Api {
   virtual Result<Versions> parse_versions(ByteView /*answer*/, const std::string& /*key*/) const {
     return {};
   }
+  // Takes the same answer. The page has the versions that are not current, without their sizes.
+  virtual Result<Page> parse_old_versions(ByteView /*answer*/) const { return {}; }
 };
 
 }  // namespace tributary::cloud

@@ -56,6 +56,9 @@ class Client {
   // Succeeds also if there is no such object. In a versioned bucket, the object's versions are deleted too,
   // if the store allows that.
   Status remove(const std::string& key);
+  // Returns up to 100,000 keys of which a versioned bucket keeps an earlier content.
+  Result<std::vector<std::string>> list_old_versions(const std::string& prefix);
+  Status remove_old_versions(const std::string& key);
 
   // For messages, such as "s3://backup/PREFIX at https://s3.example".
   std::string name(const std::string& prefix) const;

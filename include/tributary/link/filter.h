@@ -85,8 +85,9 @@ struct FilterProgram;
 // A compiled filter. Threads may share it, each with its own Scratch.
 class Filter {
  public:
+  static constexpr size_t kLongest = 16 << 10;
   // Fails with kInvalidArgument, and says what is wrong and in which column.
-  static Result<Filter> compile(std::string_view text);
+  static Result<Filter> compile(std::string_view text, size_t longest = kLongest);
   Filter(Filter&&) noexcept;
   Filter& operator=(Filter&&) noexcept;
   ~Filter();
@@ -99,6 +100,11 @@ class Filter {
   // Returns whether it has only a few conditions and no regular expression. Then it needs little more time
   // than it takes to parse the records.
   bool is_simple() const;
+  struct Reads {
+    bool value = false, headers = false;
+    bool place = false;  // the partition, the offset or the timestamp
+  };
+  Reads reads() const;
 
  private:
   explicit Filter(std::unique_ptr<const FilterProgram> program);

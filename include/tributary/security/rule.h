@@ -45,6 +45,8 @@ inline constexpr std::string_view kClusterName = "kafka-cluster";
 // READ on this and a topic's name allows reading what retention and DeleteRecords have removed from the
 // topic. No topic can have such a name.
 inline constexpr std::string_view kArchivePrefix = "@archive:";
+// DELETE on this and a topic's name allows erasing its records. Only a rule that names it counts.
+inline constexpr std::string_view kErasePrefix = "@erase:";
 
 struct AclResource {
   AclResourceType type;

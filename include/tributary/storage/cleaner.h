@@ -20,7 +20,9 @@
 // The table holds a 128-bit keyed hash in place of each key.
 #pragma once
 #include <array>
+#include <functional>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "tributary/storage/log.h"
@@ -29,7 +31,20 @@ namespace tributary::storage {
 
 class Segment;
 
+// Returns whether the batch has records to erase. If so, it appends the batch without them to `rest`, unless
+// that is null.
+using SiftBatch = std::function<Result<bool>(const wire::BatchView& batch, std::vector<uint8_t>* rest)>;
+
+// Such a pass does not compact. It rewrites only these segments, and keeps at least the header of each batch.
+// If one of them is the active segment, Log::begin_cleaning() closes it. That call returns kBusy as long as a
+// segment is not synced and checkpointed, or has an open transaction.
+struct Erasing {
+  std::set<Offset> segments;  // their base offsets
+  SiftBatch sift;
+};
+
 struct CleaningOptions {
+  std::optional<Erasing> erasing = {};
   TimestampMs now = 0;
   Offset tombstones_kept_from = INT64_MAX;  // a copy still needs those, and the markers, from here on
   bool waits_for_all_copies = false;        // also for those that are overdue (copy_positions.h)

@@ -84,6 +84,8 @@ inline constexpr uint32_t kOnlyAtOffsetTag = 10'120;
 // In DescribeConfigs, a call of the schema registry, and its reply in the response
 // (registry/through_brokers.h).
 inline constexpr uint32_t kSchemaCallTag = 10'121;
+// In DescribeConfigs, a call about erasures, and its reply in the response (reports/erasures.h).
+inline constexpr uint32_t kErasureCallTag = 10'122;
 // For a setting in IncrementalAlterConfigs, a checksum_of_setting(): the resource changes only if the setting
 // still has that value, or already the new one. Otherwise, the error is INVALID_UPDATE_VERSION.
 inline constexpr uint32_t kOnlyIfTag = 10'130;

@@ -3,6 +3,7 @@
 #include "api/handlers.h"
 #include "api/report_table.h"
 #include "api/services.h"
+#include "erasures/erasure_calls.h"
 #include "schemas/schema_calls.h"
 #include "security/denied_items.h"
 #include "shard/audit_log.h"
@@ -149,6 +150,7 @@ wire::DescribeConfigsResponse describe(Request& request, const wire::DescribeCon
 
 void describe_configs(RequestPtr request, wire::DescribeConfigsRequest& message) {
   if (answer_schema_call(request->services().schemas, request, message.unknown_tags)) return;
+  if (answer_erasure_call(request->services().erasures, request, message.unknown_tags)) return;
   auto denied = take_denied(request->access(), message, request->arena());
   take_denied_reports(*request, message, denied);
   const NodeId self = request->node().node_id;

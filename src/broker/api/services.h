@@ -6,6 +6,7 @@
 #include "archive/archive_service.h"
 #include "controller/controller_service.h"
 #include "declarations/declaration_keeper.h"
+#include "erasures/erasure_service.h"
 #include "security/node_security.h"
 #include "share_state/share_state_service.h"
 #include "shares/share_service.h"
@@ -38,6 +39,7 @@ struct Services {
   LinkService links{groups, schemas};
   ArchiveService archive{links};
   TableService tables{archive};
+  ErasureService erasures{tables};
   ShareService shares{node};
   DeclarationKeeper declarations{cluster};
   ApiService apis;

@@ -134,6 +134,21 @@ Result<std::shared_ptr<const ArchiveCache::Recorded>> ArchiveCache::recorded(con
   return recorded_.content;
 }
 
+bool ArchiveCache::forget(const std::string& prefix) {
+  std::vector<SegmentPtr> removed;  // their files go when the lock is free again
+  const Lock lock(mutex_);
+  bool has_all = true;
+  for (auto at = entries_.lower_bound(prefix); at != entries_.end() && at->first.starts_with(prefix);) {
+    const auto entry = at++;
+    has_all &= entry->second.segment != nullptr;
+    if (!entry->second.segment) continue;
+    bytes_ -= entry->second.bytes;
+    uses_.erase(entry->second.use);
+    removed.push_back(std::move(entries_.extract(entry).mapped().segment));
+  }
+  return has_all;
+}
+
 Error ArchiveCache::silence() const {
   const std::string delay = store_.delay();
   return {Errc::kIo, delay.empty() ? "the request to the object store timed out" : delay};

@@ -67,6 +67,8 @@ class ArchiveCache {
     archive::RecordedLogs logs;
   };
   Result<std::shared_ptr<const Recorded>> recorded(const std::string& cluster_id);
+  // Removes the pieces whose keys begin with `prefix`. Returns false if one is still being loaded.
+  bool forget(const std::string& prefix);
   // Returns the error for a caller that has waited for the store too long.
   Error silence() const;
 

@@ -3,7 +3,7 @@
 #include <future>
 
 #include "shard/endpoint.h"
-#include "tributary/wire/messages/describe_configs.h"
+#include "tributary/wire/own_tags.h"
 
 namespace tributary::broker {
 
@@ -23,28 +23,49 @@ std::shared_ptr<net::PeerChannel> BrokerReports::channel_to(const control::Image
   return std::move(known);
 }
 
-// The first call fails if the broker has restarted since the last one, or has closed the idle connection.
 Result<reports::Parts> BrokerReports::ask(const control::Image& image, NodeId id, std::string_view key) {
-  return ask_once(image, id, key).or_else([&](const Error&) { return ask_once(image, id, key); });
+  const std::string name = std::to_string(raw(id));
+  wire::DescribeConfigsRequest request;
+  request.resources.push_back({static_cast<int8_t>(control::ResourceType::kBroker), name, {{key}}, {}});
+  return send(image, id, request, [](const wire::DescribeConfigsResponse& response) {
+    reports::Parts parts;
+    for (const auto& result : response.results)
+      for (const auto& entry : result.configs) parts.emplace_back(entry.value.value_or(""));
+    return parts;
+  });
 }
 
-Result<reports::Parts> BrokerReports::ask_once(const control::Image& image, NodeId id, std::string_view key) {
+Result<reports::Parts> BrokerReports::call(const control::Image& image, NodeId id, uint32_t tag,
+                                           std::string_view text) {
+  wire::DescribeConfigsRequest request;
+  request.unknown_tags.add(tag, as_bytes(text));
+  return send(image, id, request, [tag](const wire::DescribeConfigsResponse& response) {
+    const auto reply = wire::find_own_tag(response.unknown_tags, tag);
+    return reply ? reports::Parts{std::string(as_text(*reply))} : reports::Parts();
+  });
+}
+
+// The first call fails if the broker has restarted since the last one, or has closed the idle connection.
+Result<reports::Parts> BrokerReports::send(const control::Image& image, NodeId id,
+                                           const wire::DescribeConfigsRequest& request, const Read& read) {
+  return send_once(image, id, request, read).or_else([&](const Error&) {
+    return send_once(image, id, request, read);
+  });
+}
+
+Result<reports::Parts> BrokerReports::send_once(const control::Image& image, NodeId id,
+                                                const wire::DescribeConfigsRequest& request,
+                                                const Read& read) {
   constexpr int64_t kReportTimeoutMs = 10'000;
   const auto broker = image.find_broker(id);
   const control::EndpointImage* address =
       broker ? endpoint_on(*broker, node_.inter_broker_listener) : nullptr;
   if (address == nullptr) return fail(Errc::kNotFound, "it has no inter-broker listener");
-  const std::string name = std::to_string(raw(id));
-  wire::DescribeConfigsRequest request;
-  request.resources.push_back({static_cast<int8_t>(control::ResourceType::kBroker), name, {{key}}, {}});
   std::promise<Result<reports::Parts>> answered;
   const auto take = [&](const net::PeerChannel& channel, const wire::DescribeConfigsResponse* response) {
     if (response == nullptr)
       return answered.set_value(fail(Errc::kIo, "it is unresponsive: " + channel.fault()));
-    reports::Parts parts;
-    for (const auto& result : response->results)
-      for (const auto& entry : result.configs) parts.emplace_back(entry.value.value_or(""));
-    answered.set_value(std::move(parts));
+    answered.set_value(read(*response));
   };
   net::post(node_.control, [&] {
     const auto channel = channel_to(image, id);

@@ -7,6 +7,7 @@
 #include "tributary/control/image.h"
 #include "tributary/net/peer_channel.h"
 #include "tributary/reports/report.h"
+#include "tributary/wire/messages/describe_configs.h"
 
 namespace tributary::broker {
 
@@ -18,9 +19,15 @@ class BrokerReports {
   void stop();
 
   Result<reports::Parts> ask(const control::Image& image, NodeId id, std::string_view key);
+  // Sends the text in a tag of its own. Returns that of the response, or nothing if it has none.
+  Result<reports::Parts> call(const control::Image& image, NodeId id, uint32_t tag, std::string_view text);
 
  private:
-  Result<reports::Parts> ask_once(const control::Image& image, NodeId id, std::string_view key);
+  using Read = std::function<reports::Parts(const wire::DescribeConfigsResponse&)>;
+  Result<reports::Parts> send(const control::Image& image, NodeId id,
+                              const wire::DescribeConfigsRequest& request, const Read& read);
+  Result<reports::Parts> send_once(const control::Image& image, NodeId id,
+                                   const wire::DescribeConfigsRequest& request, const Read& read);
   std::shared_ptr<net::PeerChannel> channel_to(const control::Image& image, NodeId id);
 
   Node& node_;

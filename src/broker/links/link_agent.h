@@ -32,6 +32,8 @@ class LinkAgent {
   void plan_soon();
   void watch_schema_access();
   const link::GroupOffsets& group_offsets() const { return groups_.offsets(); }
+  const link::LinkDefinition& definition() const { return *link_; }
+  const client::Security& security() const { return *security_; }
   GapRecorder& gaps() { return gaps_; }
   void request_metadata_refresh() { source_.request_metadata_refresh(); }
   LinkReport report() const;  // without name and definition

@@ -232,6 +232,11 @@ GapRecorder* Links::recorder_of(const std::string& link) {
   return at != links_.end() && at->second.agent ? &at->second.agent->gaps() : nullptr;
 }
 
+const LinkAgent* Links::agent_of(const std::string& link) const {
+  const auto found = links_.find(link);
+  return found == links_.end() ? nullptr : found->second.agent.get();
+}
+
 void Links::refresh_trims() {
   for (auto& [name, held] : links_) {
     if (held.agent) held.agent->refresh_trims();

@@ -34,6 +34,7 @@ class Links {
   void set_replaced(bool is_replaced);                // by a recovery
   void tell_doubts();  // an agent has learned which topics its source has replaced
   std::vector<LinkReport> report(const std::string& only) const;  // an empty name: all links
+  const LinkAgent* agent_of(const std::string& link) const;       // null if the link does not run
   size_t count() const { return links_.size(); }
 
   // What the other links that gather into the same partition allow; see link::GroupOffset::limit.

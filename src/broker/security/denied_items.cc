@@ -78,7 +78,7 @@ bool steers_links(std::string_view name) {
       link::kRewindConfigPrefix,   link::kGatherConfigPrefix, link::kLinkedConfigPrefix,
       link::kAccountConfigPrefix,  link::kWaiverConfigPrefix, link::kHoldKey,
       link::kRecoveryConfigPrefix, link::kFailbackPrefix,     link::kCutPrefix,
-      link::kStandbyPrefix,        "tributary.audit."};
+      link::kStandbyPrefix,        "tributary.audit.",        "tributary.erasure."};
   return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return name.starts_with(prefix); });
 }
 

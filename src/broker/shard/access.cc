@@ -72,6 +72,18 @@ wire::ErrorCode Access::whole_archive_error(std::string_view topic) const {
   return topic_error(AclOperation::kRead, fmt::format("{}{}", security::kArchivePrefix, topic));
 }
 
+// A rule for all topics, which many administrators have, must not be enough.
+bool Access::authorize_erasure(std::string_view topic) const {
+  if (is_unlimited()) return true;
+  const std::string name = fmt::format("{}{}", security::kErasePrefix, topic);
+  const AclResource resource = AclResource::topic(name);
+  Decision decision = decide(AclOperation::kDelete, resource);
+  const bool is_named =
+      decision.rule != nullptr && decision.rule->resource_name.starts_with(security::kErasePrefix);
+  if (decision.allowed && !is_named) decision = {false, decltype(decision.reason)::kNoRuleAllows};
+  return record(decision, AclOperation::kDelete, resource);
+}
+
 bool Access::allows(AclOperation operation, AclResource resource) const {
   return is_unlimited() || decide(operation, resource).allowed;
 }

@@ -58,6 +58,8 @@ class Access {
   // For reading what retention and DeleteRecords have removed from a topic, in addition to the usual right.
   wire::ErrorCode whole_archive_error(std::string_view topic) const;
 
+  bool authorize_erasure(std::string_view topic) const;
+
   // For what is left out silently.
   bool allows(AclOperation operation, AclResource resource) const;
   // Returns the bit field of authorized operations. Those on the cluster are told only with DESCRIBE.

@@ -46,6 +46,16 @@ void JobPool::stop() {
   for (std::thread& thread : threads) thread.join();
 }
 
+uint64_t JobPool::last_call() const {
+  const Lock lock(mutex_);
+  return last_call_;
+}
+
+bool JobPool::has_ended_up_to(uint64_t call) const {
+  const Lock lock(mutex_);
+  return running_.empty() || running_.front() > call;
+}
+
 void JobPool::add_thread() {
   threads_.emplace_back([this] { run(); });
 }
@@ -81,15 +91,16 @@ void JobPool::run() {
       has_worked = true;
       job->due_ = Clock::time_point::max();
       ++job->threads_;
-      TRIBUTARY_ASSERT(busy_threads_ < threads_.size());
+      TRIBUTARY_ASSERT(running_.size() < threads_.size());
+      const uint64_t call = running_.emplace_back(++last_call_);
       // Another thread must watch the other jobs meanwhile.
-      ++busy_threads_ == threads_.size() ? add_thread() : changed_.notify_one();
+      running_.size() == threads_.size() ? add_thread() : changed_.notify_one();
       lock.unlock();
       job->work_();
       lock.lock();
       --job->threads_;
       call_ended_.notify_all();
-      --busy_threads_;
+      std::erase(running_, call);
     }
   }
 }

@@ -23,6 +23,10 @@ class JobPool {
   void start();
   void stop();
 
+  // The calls of all jobs are numbered in the order in which they begin.
+  uint64_t last_call() const;
+  bool has_ended_up_to(uint64_t call) const;
+
  private:
   using Clock = std::chrono::steady_clock;
 
@@ -30,12 +34,13 @@ class JobPool {
   void run();
   Job* next_job() const REQUIRES(mutex_);
 
-  Mutex mutex_;  // also guards the members of the jobs
+  mutable Mutex mutex_;  // also guards the members of the jobs
   ConditionVariable changed_, call_ended_;
   std::vector<Job*> jobs_ GUARDED_BY(mutex_);
   std::vector<std::thread> threads_
       GUARDED_BY(mutex_);  // started on demand, so a slow job never delays another one
-  size_t busy_threads_ GUARDED_BY(mutex_) = 0;
+  std::vector<uint64_t> running_ GUARDED_BY(mutex_);  // calls, ascending
+  uint64_t last_call_ GUARDED_BY(mutex_) = 0;
   bool is_stopped_ GUARDED_BY(mutex_) = false;
 };
 

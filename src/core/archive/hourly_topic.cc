@@ -147,6 +147,12 @@ Result<std::vector<HourlyTopic>> list_namesakes(ObjectStore& store, const std::s
   return topics;
 }
 
+bool has_files_elsewhere(const HourlyTarget& target, const HourlyTopicFolder& folder) {
+  const std::vector<std::string> own = place_notes(target);
+  return std::ranges::any_of(folder.places,
+                             [&](const std::string& one) { return !std::ranges::contains(own, one); });
+}
+
 Status note_place(const HourlyTarget& target, const HourlyTopic& topic) {
   TRIBUTARY_TRY(check_time_zone(target, topic.cluster_id));
   for (const std::string& note : place_notes(target))

@@ -14,6 +14,23 @@ void reserve_more(std::vector<uint8_t>& out, size_t size) {
   if (out.capacity() - out.size() < size) out.reserve(std::max(out.size() + size, out.capacity() * 2));
 }
 
+void copy_entry(ParquetCursor& from, const ParquetSchema::Column& column, ParquetColumn* to) {
+  using enum ParquetSchema::Type;
+  const ParquetLevels levels = from.levels();
+  if (levels.definition < column.definition) {
+    from.skip_null();
+    if (to != nullptr) to->put_null(levels);
+  } else if (to == nullptr) {
+    from.take();
+  } else if (column.type == kInt32 || column.type == kInt64) {
+    to->put_number(levels, from.take_number());
+  } else if (const ByteView value = from.take(); column.type == kBoolean) {
+    to->put_boolean(levels, !value.empty() && value[0] != 0);
+  } else {
+    column.type == kByteArray ? to->put_bytes(levels, value) : to->put_plain(levels, value);
+  }
+}
+
 }  // namespace
 
 ParquetFile::ParquetFile(const ParquetSchema& schema, BlockCompressor& compressor)
@@ -62,6 +79,26 @@ void ParquetFile::copy_group(const StoredGroup& group) {
     content_.insert(content_.end(), stored.pages.begin(), stored.pages.end());
   }
   describe_group(chunks, group.rows);
+}
+
+Status ParquetFile::add_group(const StoredGroup& group, const std::vector<bool>& erased, size_t page_limit) {
+  if (rows_ > 0) end_group();
+  const int64_t rows = std::ranges::count(erased, false);
+  if (rows == 0) return {};
+  std::vector<ParquetChunk> chunks;
+  for (const ParquetSchema::Column& column : schema_.columns) {
+    ParquetCursor from(group.chunks[chunks.size()], column, page_limit);
+    ParquetColumn to(column, compressor_);
+    for (const bool is_erased : erased) {
+      do copy_entry(from, column, is_erased ? nullptr : &to);
+      while (from.levels().repetition > 0);
+      to.end_rows();
+    }
+    TRIBUTARY_TRY(from.finish());
+    chunks.push_back(std::move(to).finish(content_));
+  }
+  describe_group(chunks, rows);
+  return {};
 }
 
 void ParquetFile::describe_group(const std::vector<ParquetChunk>& chunks, int64_t rows) {

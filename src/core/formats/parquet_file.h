@@ -19,6 +19,8 @@ class ParquetFile final : public RowFile {
   void add_row(ByteView row) override;
   // Appends a row group of a file with the same schema and codec, without decoding it.
   void copy_group(const StoredGroup& group);
+  // Appends a row group of a file with the same schema, without the rows that are `erased`.
+  Status add_group(const StoredGroup& group, const std::vector<bool>& erased, size_t page_limit);
   size_t size() const override {
     return content_.size() + groups_.metadata.size() + schema_.elements.size() + group_size_ + new_bytes_;
   }

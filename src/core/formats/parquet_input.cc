@@ -105,14 +105,25 @@ StoredGroup read_stored_group(ThriftInput& in, ByteView file) {
   return group;
 }
 
-void read_element(ThriftInput& in, std::vector<int32_t>& column_ids) {
-  bool is_column = false;
-  uint64_t field_id = 0;
+struct StoredElement {
+  std::optional<uint64_t> type;  // null: it is a group
+  std::string_view name;
+  uint64_t size = 0, repetition = 0, children = 0, field_id = 0;
+};
+
+StoredElement read_stored_element(ThriftInput& in) {
+  StoredElement element;
   in.read_struct([&](int id) {
-    is_column |= id == 1;
-    return id == 9 && in.read_number(field_id);
+    if (id == 4) element.name = in.take_text();
+    uint64_t* const number = id == 1   ? &element.type.emplace()
+                             : id == 2 ? &element.size
+                             : id == 3 ? &element.repetition
+                             : id == 5 ? &element.children
+                             : id == 9 ? &element.field_id
+                                       : nullptr;
+    return id == 4 || (number != nullptr && in.read_number(*number));
   });
-  if (is_column) column_ids.push_back(static_cast<int32_t>(field_id));
+  return element;
 }
 
 StoredPage read_stored_page(ThriftInput& in) {
@@ -169,7 +180,8 @@ Result<StoredParquet> read_parquet_footer(ByteView file) {
       size_t left = 0;
       in.read_list([&](auto) {
         left = std::max(left, in.size());
-        read_element(in, stored.column_ids);
+        if (const StoredElement element = read_stored_element(in); element.type)
+          stored.column_ids.push_back(static_cast<int32_t>(element.field_id));
       });
       if (left > 0) stored.elements = footer.last(left).first(left - in.size());
     }
@@ -183,6 +195,36 @@ Result<StoredParquet> read_parquet_footer(ByteView file) {
   if (!in.ok() || !has_groups || std::ranges::any_of(stored.groups, lacks_columns))
     return malformed_part("the footer");
   return stored;
+}
+
+Result<ParquetSchema> columns_of(const StoredParquet& file) {
+  constexpr uint64_t kRequired = 0, kRepeated = 2;
+  constexpr size_t kDeepest = 512;
+  struct Group {
+    ParquetSchema::Column column;
+    uint64_t children_left = 0;
+  };
+  ParquetSchema schema;
+  schema.elements.assign_range(file.elements);
+  std::vector<Group> open;
+  for (ThriftInput in(file.elements); !in.empty(); ++schema.element_count) {
+    const StoredElement element = read_stored_element(in);
+    while (!open.empty() && open.back().children_left == 0) open.pop_back();
+    if (!in.ok() || open.empty() != (schema.element_count == 0) || open.size() > kDeepest)
+      return malformed_part("the schema");
+    ParquetSchema::Column column = open.empty() ? ParquetSchema::Column{{}, {}, 0, 0} : open.back().column;
+    if (!open.empty()) {
+      --open.back().children_left;
+      column.path.emplace_back(element.name);
+      column.repetition += element.repetition == kRepeated;
+      column.definition += element.repetition != kRequired;
+    }
+    column.type = static_cast<ParquetSchema::Type>(element.type.value_or(0));
+    column.size = static_cast<uint8_t>(element.size);
+    element.type ? schema.columns.push_back(std::move(column))
+                 : open.push_back({std::move(column), element.children});
+  }
+  return schema;
 }
 
 void ParquetRunInput::begin_run() {

@@ -24,6 +24,8 @@ struct StoredParquet {
 };
 // The result refers to `file`. Fails with kUnsupported for the files of other programs.
 Result<StoredParquet> read_parquet_footer(ByteView file);
+// Returns enough of its schema to copy its columns, but not to put rows together.
+Result<ParquetSchema> columns_of(const StoredParquet& file);
 
 // The opposite of ParquetRuns. Without bytes, it returns zeros for ever.
 class ParquetRunInput {

@@ -1,12 +1,15 @@
 #include "tributary/formats/row_places.h"
 
-#include "parquet_input.h"
-#include "tributary/formats/avro_container.h"
+#include "avro_file.h"
+#include "parquet_file.h"
 
 namespace tributary::formats {
 namespace {
 
-constexpr std::array<std::string_view, 4> kPlaceFields = {"topic", "partition", "offset", "timestamp"};
+constexpr std::array<std::string_view, 6> kFirstFields = {"topic",     "partition", "offset",
+                                                          "timestamp", "key",       "value"};
+constexpr std::string_view kBesideTypedValues = "unparsed";  // only files with typed values have this field
+using Rewritten = std::optional<std::vector<uint8_t>>;
 
 // Avro tells where a row ends only by its schema.
 class AvroSkipper {
@@ -77,26 +80,41 @@ class AvroSkipper {
   size_t steps_left_;
 };
 
-Status read_avro_rows(ByteView block, int64_t count, const ValueSchema& schema, const VisitRow& visit) {
+using VisitAvroRow = std::function<Status(const RowContent&, ByteView row)>;
+
+std::optional<ByteView> take_nullable(CheckedInput& in) {
+  return in.take_long() == 0 ? std::nullopt : std::optional(in.take_bytes());
+}
+
+Status read_avro_rows(ByteView block, int64_t count, const ValueSchema& schema, const VisitAvroRow& visit) {
+  const auto& fields = schema.types[schema.root].fields;
+  const bool has_bytes = !std::ranges::contains(fields, kBesideTypedValues, &ValueSchema::Field::name);
   CheckedInput in(block);
   AvroSkipper skipper(schema, in);
   for (; count > 0; --count) {
+    const ByteView rest = block.last(in.size());
     in.take_bytes();
-    const RowPlace row{static_cast<int32_t>(in.take_long()), in.take_long(), in.take_long()};
-    for (const auto& field : schema.types[schema.root].fields | std::views::drop(kPlaceFields.size()))
+    RowContent row{{static_cast<int32_t>(in.take_long()), in.take_long(), in.take_long()},
+                   take_nullable(in),
+                   {},
+                   has_bytes};
+    if (has_bytes) row.value = take_nullable(in);
+    for (const auto& field : fields | std::views::drop(kFirstFields.size() - (has_bytes ? 0 : 1)))
       skipper.skip(field.use, 0);
     if (!in.ok()) return malformed_part("a row");
-    visit(row);
+    TRIBUTARY_TRY(visit(row, rest.first(rest.size() - in.size())));
   }
   return count == 0 && in.empty() ? Status{} : malformed_part("a block");
 }
 
-Status read_avro_places(ByteView file, size_t memory_limit, ReadHead read_head, const VisitRow& visit) {
+Status read_avro(ByteView file, size_t memory_limit, ReadHead read_head, AvroHead& head,
+                 const VisitAvroRow& visit) {
   ValueSchema schema;
-  const auto take_head = [&](AvroHead& head) -> Status {
+  const auto take_head = [&](AvroHead& stored) -> Status {
+    head = stored;
     auto read = read_head(head["avro.schema"]);
-    if (!read || !std::ranges::equal(read->types[read->root].fields | std::views::take(kPlaceFields.size()),
-                                     kPlaceFields, {}, &ValueSchema::Field::name))
+    if (!read || !std::ranges::equal(read->types[read->root].fields | std::views::take(kFirstFields.size()),
+                                     kFirstFields, {}, &ValueSchema::Field::name))
       return malformed_part("the head");
     schema = std::move(*read);
     return {};
@@ -104,6 +122,83 @@ Status read_avro_places(ByteView file, size_t memory_limit, ReadHead read_head, 
   return read_avro_file(file, memory_limit, take_head, [&](ByteView rows, int64_t count) {
     return read_avro_rows(rows, count, schema, visit);
   });
+}
+
+Result<Rewritten> avro_without_rows(ByteView file, std::string_view name, size_t memory_limit,
+                                    ReadHead read_head, const ErasesRow& erases) {
+  AvroHead head;
+  std::vector<bool> erased;
+  TRIBUTARY_TRY(read_avro(file, memory_limit, read_head, head, [&](const RowContent& row, ByteView) {
+    return erases(row).map([&](bool goes) { erased.push_back(goes); });
+  }));
+  if (!std::ranges::contains(erased, true)) return std::nullopt;
+  const std::string_view codec = head["avro.codec"];
+  BlockCompressor compressor(codec == "null"      ? AvroCodec::kNull
+                             : codec == "deflate" ? AvroCodec::kDeflate
+                             : codec == "snappy"  ? AvroCodec::kSnappy
+                                                  : AvroCodec::kZstandard,
+                             DeflateForm::kRaw);
+  AvroFile out(head["avro.schema"], compressor, marker_of(name));
+  size_t next = 0;
+  TRIBUTARY_TRY(read_avro(file, memory_limit, read_head, head, [&](const RowContent&, ByteView row) {
+    if (!erased[next++]) out.add_row(row);
+    return Status{};
+  }));
+  return std::move(out).finish();
+}
+
+std::optional<ByteView> take_nullable(ParquetCursor& cursor) {
+  if (cursor.levels().definition > 0) return cursor.take();
+  cursor.skip_null();
+  return std::nullopt;
+}
+
+// Returns for each row whether it is erased.
+Result<std::vector<bool>> judge_group(const StoredGroup& group, const ParquetSchema& schema,
+                                      size_t memory_limit, const ErasesRow& erases) {
+  const auto index_of = [&](std::string_view name) {
+    const auto is_named = [&](const auto& one) { return one.path.size() == 1 && one.path[0] == name; };
+    return static_cast<size_t>(std::ranges::find_if(schema.columns, is_named) - schema.columns.begin());
+  };
+  const bool has_bytes = index_of(kBesideTypedValues) == schema.columns.size();
+  std::vector<ParquetCursor> cursors;
+  cursors.reserve(kFirstFields.size());
+  for (const std::string_view name : std::span(kFirstFields).subspan(1, has_bytes ? 5 : 4)) {
+    const size_t index = index_of(name);
+    if (index == schema.columns.size()) return malformed_part("a row group");
+    cursors.emplace_back(group.chunks[index], schema.columns[index], memory_limit);
+  }
+  std::vector<bool> erased;
+  while (std::ranges::all_of(cursors, &ParquetCursor::has_entry)) {
+    const RowContent row{
+        {static_cast<int32_t>(cursors[0].take_number()), cursors[1].take_number(), cursors[2].take_number()},
+        take_nullable(cursors[3]),
+        has_bytes ? take_nullable(cursors[4]) : std::nullopt,
+        has_bytes};
+    TRIBUTARY_ASSIGN(const bool goes, erases(row));
+    erased.push_back(goes);
+  }
+  for (ParquetCursor& cursor : cursors) TRIBUTARY_TRY(cursor.finish());
+  if (std::ssize(erased) != group.rows) return malformed_part("a row group");
+  return erased;
+}
+
+Result<Rewritten> parquet_without_rows(ByteView file, size_t memory_limit, const ErasesRow& erases) {
+  TRIBUTARY_ASSIGN(const StoredParquet stored, read_parquet_footer(file));
+  TRIBUTARY_ASSIGN(const ParquetSchema schema, columns_of(stored));
+  std::vector<std::vector<bool>> erased;
+  for (const StoredGroup& group : stored.groups) {
+    TRIBUTARY_ASSIGN(erased.emplace_back(), judge_group(group, schema, memory_limit, erases));
+  }
+  if (!std::ranges::contains(erased | std::views::join, true)) return std::nullopt;
+  AvroCodec codec = AvroCodec::kNull;
+  for (const AvroCodec one : {AvroCodec::kDeflate, AvroCodec::kSnappy, AvroCodec::kZstandard})
+    if (std::cmp_equal(parquet_codec_of(one), stored.groups[0].chunks[0].codec)) codec = one;
+  BlockCompressor compressor(codec, DeflateForm::kGzip);
+  ParquetFile out(schema, compressor);
+  for (size_t i = 0; i < erased.size(); ++i)
+    TRIBUTARY_TRY(out.add_group(stored.groups[i], erased[i], memory_limit));
+  return std::move(out).finish();
 }
 
 Status read_group_places(const StoredGroup& group, size_t memory_limit, const VisitRow& visit) {
@@ -128,11 +223,21 @@ Status read_group_places(const StoredGroup& group, size_t memory_limit, const Vi
 }  // namespace
 
 Status read_row_places(ByteView file, size_t memory_limit, ReadHead read_head, const VisitRow& visit) {
-  if (as_text(file).starts_with("Obj\x01")) return read_avro_places(file, memory_limit, read_head, visit);
+  if (AvroHead head; as_text(file).starts_with("Obj\x01"))
+    return read_avro(file, memory_limit, read_head, head, [&](const RowContent& row, ByteView) {
+      visit(row);
+      return Status{};
+    });
   if (!as_text(file).starts_with("PAR1")) return fail(Errc::kCorruption, "it is neither Avro nor Parquet");
   TRIBUTARY_ASSIGN(const StoredParquet stored, read_parquet_footer(file));
   for (const StoredGroup& group : stored.groups) TRIBUTARY_TRY(read_group_places(group, memory_limit, visit));
   return {};
+}
+
+Result<Rewritten> without_rows(ByteView file, std::string_view name, size_t memory_limit, ReadHead read_head,
+                               const ErasesRow& erases) {
+  return as_text(file).starts_with("PAR1") ? parquet_without_rows(file, memory_limit, erases)
+                                           : avro_without_rows(file, name, memory_limit, read_head, erases);
 }
 
 }  // namespace tributary::formats

@@ -14,8 +14,6 @@
 namespace tributary::link {
 namespace {
 
-constexpr size_t kLongest = 16 << 10;
-
 std::string_view text_of(ByteView bytes) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
@@ -194,6 +192,8 @@ class Evaluation {
       case Test::kExists:
         return is_there(left);
       case Test::kOneOf:
+        if (const auto is_among = condition.index ? condition.index->has(left) : std::nullopt)
+          return *is_among;
         return std::ranges::any_of(condition.others, [&](const Operand& other) {
           return equal(left, other_side(condition, left, other));
         });
@@ -291,9 +291,9 @@ Filter::Filter(Filter&&) noexcept = default;
 Filter& Filter::operator=(Filter&&) noexcept = default;
 Filter::~Filter() = default;
 
-Result<Filter> Filter::compile(std::string_view text) {
-  if (text.size() > kLongest)
-    return fail(Errc::kInvalidArgument, fmt::format("a filter has at most {} characters", kLongest));
+Result<Filter> Filter::compile(std::string_view text, size_t longest) {
+  if (text.size() > longest)
+    return fail(Errc::kInvalidArgument, fmt::format("a filter has at most {} characters", longest));
   TRIBUTARY_ASSIGN(FilterProgram program, FilterParser(text).parse());
   return Filter(std::make_unique<const FilterProgram>(std::move(program)));
 }
@@ -309,6 +309,21 @@ bool Filter::is_simple() const {
     for (const Condition& part : condition.parts) open.push_back(&part);
   }
   return true;
+}
+
+Filter::Reads Filter::reads() const {
+  Reads reads;
+  for (std::vector<const Condition*> open{&program_->root}; !open.empty();) {
+    const Condition& condition = *open.back();
+    open.pop_back();
+    for (const Source source : {condition.left.source, condition.right.source}) {
+      reads.value |= source == Source::kValue || source == Source::kJson || condition.test == Test::kContains;
+      reads.headers |= source == Source::kHeader || condition.test == Test::kContains;
+      reads.place |= source >= Source::kTimestamp || condition.test == Test::kSample;
+    }
+    for (const Condition& part : condition.parts) open.push_back(&part);
+  }
+  return reads;
 }
 
 Verdict Filter::evaluate(const FilteredRecord& record, Scratch& scratch) const {

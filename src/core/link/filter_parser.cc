@@ -12,7 +12,19 @@ namespace {
 
 constexpr int kDeepest = 64;
 constexpr size_t kMostParts = 1000;
+constexpr size_t kMostComparedConstants = 4;
 constexpr int64_t kRegexMemory = 1 << 20;
+
+std::unique_ptr<const ConstantIndex> index_of(const std::vector<Operand>& constants) {
+  auto index = std::make_unique<ConstantIndex>();
+  for (const Operand& one : constants) {
+    const auto* whole = std::get_if<int64_t>(&one.constant);
+    if (one.is_text_constant()) index->texts.insert(one.name);
+    if (whole != nullptr) index->wholes.insert(*whole);
+    index->has_other_numbers |= whole == nullptr && !one.is_text_constant();
+  }
+  return index;
+}
 
 // `pointer` is empty or begins with a slash. In it, ~0 stands for ~ and ~1 for a slash.
 std::optional<std::vector<std::string>> steps_of(const std::string& pointer) {
@@ -217,7 +229,6 @@ Result<Condition> FilterParser::one_of(Operand left) {
   Condition condition;
   condition.test = Test::kOneOf;
   for (;;) {
-    if (condition.others.size() == kMostParts) return filter_fault(token_.column, "too many values");
     const size_t column = token_.column;
     TRIBUTARY_ASSIGN(Operand other, operand());
     if (other.source != Source::kConstant) return filter_fault(column, "'in' needs constants");
@@ -227,6 +238,7 @@ Result<Condition> FilterParser::one_of(Operand left) {
   }
   TRIBUTARY_TRY(expect(")"));
   condition.left = std::move(left);
+  if (condition.others.size() > kMostComparedConstants) condition.index = index_of(condition.others);
   return condition;
 }
 

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "filter_value.h"
@@ -47,12 +48,28 @@ enum class Test {
   kFieldContains,  // the same in `left`
 };
 
+// Finds a value among many constants in constant time. It points into them.
+struct ConstantIndex {
+  std::unordered_set<std::string_view> texts;
+  std::unordered_set<int64_t> wholes;
+  bool has_other_numbers = false;
+
+  // Returns null if only a comparison with each constant can tell.
+  std::optional<bool> has(const FilterValue& value) const {
+    if (const auto* text = std::get_if<std::string_view>(&value)) return texts.contains(*text);
+    const auto* whole = std::get_if<int64_t>(&value);
+    if (whole != nullptr && !has_other_numbers) return wholes.contains(*whole);
+    return is_there(value) ? std::nullopt : std::optional(false);
+  }
+};
+
 struct Condition {
   Test test = Test::kHolds;
   std::vector<Condition> parts;
   Operand left;
   Operand right;
   std::vector<Operand> others;
+  std::unique_ptr<const ConstantIndex> index;  // of `others`, if they are many
   std::unique_ptr<const re2::RE2> regex;
   uint64_t one_in = 1;
   bool may_be_escaped = false;  // the sought text has characters that writers of JSON may escape

@@ -37,11 +37,10 @@ Status PositionScan::read(ByteView batches, const Visit& visit) {
 
 bool PositionScan::counts(const Awaiting& one, const wire::BatchView& follower) const {
   if (one.position.speaks_of(follower)) return true;
-  // If compaction has changed or removed the records' batch, the position counts if the log has the same
-  // epoch there: both were written together, and a log that was cut between them has another epoch.
+  // If compaction or an erasure has changed or removed the records' batch, the position counts if the log has
+  // the same epoch there: both were written together, and a log that was cut between them has another epoch.
   const Offset last = one.here + one.position.data_records - 1;
-  const bool altered =
-      follower.base_offset() > one.here || (log_->config().compact_policy && follower.last_offset() == last);
+  const bool altered = follower.base_offset() > one.here || follower.last_offset() == last;
   return altered && last < log_->end_offset() && log_->epoch_for_offset(one.here) == one.epoch;
 }
 

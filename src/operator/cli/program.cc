@@ -118,6 +118,7 @@ std::unique_ptr<CLI::App> make_program(Session& session) {
   add_archive_commands(*program, session);
   add_restore_command(*program, session);
   add_table_commands(*program, session);
+  add_erasure_commands(*program, session);
   add_quota_commands(*program, session);
   add_apply_command(*program, session);
   add_platform_commands(*program, session);

@@ -113,6 +113,18 @@ Result<cloud::Versions> parse_blob_versions(ByteView xml, const std::string& key
   return versions;
 }
 
+Result<cloud::Page> parse_old_blobs(ByteView xml) {
+  pugi::xml_document document;
+  TRIBUTARY_ASSIGN(const pugi::xml_node root, load_listing(xml, document));
+  cloud::Page page;
+  for (const pugi::xml_node blob : root.child("Blobs").children("Blob")) {
+    if (*blob.child_value("VersionId") == '\0' || blob.child("IsCurrentVersion").text().as_bool()) continue;
+    TRIBUTARY_ASSIGN(page.objects.emplace_back().key, name_in(blob));
+  }
+  page.token = root.child_value("NextMarker");
+  return page;
+}
+
 cloud::Failure explain_error(Verb verb, const http::Answer& answer) {
   pugi::xml_document document;
   document.load_buffer(answer.body.data(), answer.body.size());

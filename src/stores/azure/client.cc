@@ -39,6 +39,7 @@ class BlobApi final : public cloud::Api {
   Result<cloud::Versions> parse_versions(ByteView answer, const std::string& key) const override {
     return parse_blob_versions(answer, key);
   }
+  Result<cloud::Page> parse_old_versions(ByteView answer) const override { return parse_old_blobs(answer); }
 
  private:
   Result<Account> account_for(const Credentials& credentials);
@@ -87,8 +88,12 @@ Result<Account> BlobApi::account_for(const Credentials& credentials) {
 }
 
 http::Parameters BlobApi::listing_query(const cloud::Call& call) const {
-  if (call.verb == cloud::Verb::kListVersions)
-    return {{"restype", "container"}, {"comp", "list"}, {"include", "versions"}, {"prefix", call.key}};
+  if (call.verb == cloud::Verb::kListVersions) {
+    http::Parameters query{
+        {"restype", "container"}, {"comp", "list"}, {"include", "versions"}, {"prefix", call.key}};
+    if (!call.token.empty()) query.emplace_back("marker", call.token);
+    return query;
+  }
   const cloud::ListRequest& listing = call.listing;
   http::Parameters query{
       {"restype", "container"}, {"comp", "list"}, {"maxresults", std::to_string(listing.max_keys)}};

@@ -21,7 +21,7 @@ struct Client::Impl {
   Status remove_old_versions(const std::string& key);
   void free_space(const std::string& key, const http::Answer& answer);
 
-  std::atomic<bool> has_warned{false};
+  std::atomic<bool> has_warned{false}, has_shown_versioning{false};
 };
 
 // The oldest goes first, and a deletion last, so that no failure makes an old version the current one.
@@ -39,6 +39,7 @@ Status Client::Impl::remove_old_versions(const std::string& key) {
 // Object Lock or the owner's policy may protect the versions on purpose, so a refusal is no failure.
 void Client::Impl::free_space(const std::string& key, const http::Answer& answer) {
   if (!api->shows_versioning(answer)) return;
+  has_shown_versioning = true;
   const Status removed = remove_old_versions(key);
   if (removed || removed.error().code != Errc::kInvalidArgument) return;
   if (!has_warned.exchange(true))
@@ -98,6 +99,26 @@ Status Client::remove(const std::string& key) {
   if (answer || answer.error().code == Errc::kNotFound) return {};
   return tl::unexpected(answer.error());
 }
+
+// Most buckets are not versioned, and their policies need not allow this listing.
+Result<std::vector<std::string>> Client::list_old_versions(const std::string& prefix) {
+  constexpr size_t kMostKeys = 100'000;
+  std::vector<std::string> keys;
+  Call call{Verb::kListVersions, prefix};
+  do {
+    const auto answer = impl_->sender.send(call).answer;
+    auto page =
+        answer.and_then([&](const http::Answer& one) { return impl_->api->parse_old_versions(one.body); });
+    if (!page && page.error().code == Errc::kInvalidArgument && !impl_->has_shown_versioning) break;
+    if (!page) return tl::unexpected(page.error());
+    for (StoredObject& version : page->objects)
+      if (keys.empty() || keys.back() != version.key) keys.push_back(std::move(version.key));
+    call.token = std::move(page->token);
+  } while (!call.token.empty() && keys.size() < kMostKeys);
+  return keys;
+}
+
+Status Client::remove_old_versions(const std::string& key) { return impl_->remove_old_versions(key); }
 
 std::string Client::name(const std::string& prefix) const {
   const std::string endpoint = impl_->api->endpoint();

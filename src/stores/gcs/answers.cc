@@ -82,6 +82,17 @@ Result<cloud::Versions> parse_generations(ByteView json, const std::string& key)
   return versions;
 }
 
+Result<cloud::Page> parse_old_generations(ByteView json) {
+  const nlohmann::json document = read_json(as_text(json));
+  if (text_or_number(document, "kind") != "storage#objects")
+    return no_objects("its kind is not storage#objects");
+  cloud::Page page;
+  for (const nlohmann::json& item : member(document, "items"))
+    if (!text_or_number(item, "timeDeleted").empty()) page.objects.push_back({text_or_number(item, "name")});
+  page.token = text_or_number(document, "nextPageToken");
+  return page;
+}
+
 Status check_upload(ByteView json, ByteView content) {
   const std::string stored = text_or_number(read_json(as_text(json)), "crc32c");
   if (stored == cloud::crc32c_base64(content)) return {};

@@ -35,6 +35,9 @@ class JsonApi final : public cloud::Api {
     if (versions && versions->newest_first.empty()) unasked_ = kCallsWithoutAsking;
     return versions;
   }
+  Result<cloud::Page> parse_old_versions(ByteView answer) const override {
+    return parse_old_generations(answer);
+  }
 
  private:
   http::Parameters query_for(const cloud::Call& call) const;
@@ -60,8 +63,10 @@ http::Parameters JsonApi::query_for(const cloud::Call& call) const {
              {"maxResults", std::to_string(call.listing.max_keys)},
              {"fields", "kind,nextPageToken,prefixes,items(name,size)"}};
   if (call.verb == cloud::Verb::kListVersions)
-    query = {
-        {"prefix", call.key}, {"versions", "true"}, {"fields", "kind,items(name,generation,timeDeleted)"}};
+    query = {{"prefix", call.key},
+             {"versions", "true"},
+             {"pageToken", call.token},
+             {"fields", "kind,nextPageToken,items(name,generation,timeDeleted)"}};
   if (call.verb == cloud::Verb::kRemove) query = {{"generation", call.version}};
   std::erase_if(query, [](const auto& parameter) { return parameter.second.empty(); });
   return query;

@@ -39,6 +39,9 @@ class S3Api final : public cloud::Api {
   Result<cloud::Versions> parse_versions(ByteView answer, const std::string& key) const override {
     return parse_version_listing(answer, key);
   }
+  Result<cloud::Page> parse_old_versions(ByteView answer) const override {
+    return s3::parse_old_versions(answer);
+  }
 
  private:
   std::string region() const {
@@ -64,7 +67,7 @@ Result<cloud::SignedRequest> S3Api::request_for(const cloud::Call& call, cloud::
   request.origin = address.scheme + "://" + address.host;
   const bool lists_versions = call.verb == cloud::Verb::kListVersions;
   request.path = address.path + http::encode_path(lists_versions ? "" : call.key);
-  if (lists_versions) request.query = http::encode_query(versions_query(call.key));
+  if (lists_versions) request.query = http::encode_query(versions_query(call.key, call.token));
   if (!call.version.empty()) request.query = http::encode_query({{"versionId", call.version}});
   if (call.verb == cloud::Verb::kList)
     request.query = http::encode_query(listing_query(call.listing, call.token));

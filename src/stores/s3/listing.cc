@@ -57,6 +57,18 @@ class ListingReader {
     return versions;
   }
 
+  Result<cloud::Page> read_old_versions() const {
+    cloud::Page page;
+    for (const pugi::xml_node node : root_.children("Version")) {
+      if (std::string_view(node.child_value("IsLatest")) != "false") continue;
+      TRIBUTARY_ASSIGN(page.objects.emplace_back().key, text(node, "Key"));
+    }
+    if (std::string_view(root_.child_value("IsTruncated")) != "true") return page;
+    TRIBUTARY_ASSIGN(const std::string key, text(root_, "NextKeyMarker"));
+    page.token = fmt::format("{} {}", root_.child_value("NextVersionIdMarker"), key);
+    return page;
+  }
+
  private:
   Result<std::string> text(pugi::xml_node node, const char* name) const {
     const std::string written = node.child_value(name);
@@ -68,6 +80,13 @@ class ListingReader {
   const pugi::xml_node root_;
   const bool is_encoded_;
 };
+
+Result<pugi::xml_node> load_versions(ByteView xml, pugi::xml_document& document) {
+  document.load_buffer(xml.data(), xml.size(), pugi::parse_default | pugi::parse_ws_pcdata_single);
+  const pugi::xml_node root = document.child("ListVersionsResult");
+  if (!root) return fail(Errc::kInvalidArgument, "the store does not list versions");
+  return root;
+}
 
 }  // namespace
 
@@ -93,15 +112,24 @@ Result<cloud::Page> parse_listing(ByteView xml) {
   return ListingReader(root).read();
 }
 
-http::Parameters versions_query(const std::string& key) {
-  return {{"encoding-type", "url"}, {"max-keys", "100"}, {"prefix", key}, {"versions", ""}};
+http::Parameters versions_query(const std::string& prefix, const std::string& token) {
+  http::Parameters query{
+      {"encoding-type", "url"}, {"max-keys", "1000"}, {"prefix", prefix}, {"versions", ""}};
+  const size_t blank = token.find(' ');
+  if (!token.empty()) query.emplace_back("key-marker", token.substr(blank + 1));
+  if (!token.empty() && blank > 0) query.emplace_back("version-id-marker", token.substr(0, blank));
+  return query;
+}
+
+Result<cloud::Page> parse_old_versions(ByteView xml) {
+  pugi::xml_document document;
+  TRIBUTARY_ASSIGN(const pugi::xml_node root, load_versions(xml, document));
+  return ListingReader(root).read_old_versions();
 }
 
 Result<cloud::Versions> parse_version_listing(ByteView xml, const std::string& key) {
   pugi::xml_document document;
-  document.load_buffer(xml.data(), xml.size(), pugi::parse_default | pugi::parse_ws_pcdata_single);
-  const pugi::xml_node root = document.child("ListVersionsResult");
-  if (!root) return fail(Errc::kInvalidArgument, "the store does not list versions");
+  TRIBUTARY_ASSIGN(const pugi::xml_node root, load_versions(xml, document));
   return ListingReader(root).read_versions(key);
 }
 

@@ -19,7 +19,11 @@ Status GroupCopier::open_source() {
   TRIBUTARY_TRY(source.segment->open_all());
   TRIBUTARY_ASSIGN(const auto aborted,
                    tools_.view.aborted(source.index, source.segment->base, source.end, ReadMode::kBlocking));
-  tools_.transactions.add_aborted(aborted);
+  if (tools_.sift == nullptr) {
+    tools_.transactions.add_aborted(aborted);
+  } else {
+    for (const AbortedEntry& entry : aborted) aborted_.emplace(entry.last_offset, entry);
+  }
   TRIBUTARY_ASSIGN(file_, source.segment->open(SegmentPart::kLog, ReadMode::kBlocking));
   scanner_ = std::make_unique<BatchScanner>(*file_, 0, source.segment->size, BatchScanner::Depth::kWhole,
                                             ReadMode::kBlocking, tools_.buffer);
@@ -47,6 +51,18 @@ Result<bool> GroupCopier::step() {
   return false;
 }
 
+Result<BatchFilter::Outcome> GroupCopier::erase(const BatchScanner::Item& item) {
+  std::vector<uint8_t>& out = output_.buffer();
+  const size_t before = out.size();
+  TRIBUTARY_ASSIGN(const bool is_changed, (*tools_.sift)(*wire::BatchView::parse(item.bytes), &out));
+  if (!is_changed) out.append_range(item.bytes);
+  BatchFilter::Outcome outcome;
+  outcome.size = out.size() - before;
+  if (const auto marker = aborted_.find(item.header.last_offset); marker != aborted_.end())
+    outcome.aborted = marker->second;
+  return outcome;
+}
+
 Status GroupCopier::copy(const BatchScanner::Item& item) {
   // The CRC does not cover the base offset. Among compacted batches, a wrong one may no longer stand out.
   const GroupedSegment& source = group_[source_];
@@ -59,9 +75,11 @@ Status GroupCopier::copy(const BatchScanner::Item& item) {
   const bool last = source_ == last_filled_ && scanner_->position() == source.segment->size;
   const size_t at = output_.buffered();
   TRIBUTARY_ASSIGN(const auto outcome,
-                   tools_.filter.filter(item.header, item.bytes,
-                                        last ? BatchPosition::kLastOfGroup : BatchPosition::kInside,
-                                        tools_.transactions, output_.buffer()));
+                   tools_.sift != nullptr
+                       ? erase(item)
+                       : tools_.filter->filter(item.header, item.bytes,
+                                               last ? BatchPosition::kLastOfGroup : BatchPosition::kInside,
+                                               tools_.transactions, output_.buffer()));
   tools_.stats.bytes_read += item.bytes.size();
   tools_.stats.bytes_written += outcome.size;
   tools_.stats.records_read += outcome.records_read;

@@ -1,6 +1,7 @@
 // Rewrites one group of segments, a buffer at a time. Any thread may run it; what it refers to must outlive
 // it.
 #pragma once
+#include <map>
 #include <memory>
 
 #include "cleaner/cleaner_filter.h"
@@ -17,7 +18,8 @@ class GroupCopier {
   // What all groups of a pass share.
   struct Tools {
     const LogView& view;
-    BatchFilter& filter;
+    BatchFilter* filter;    // null if the pass erases
+    const SiftBatch* sift;  // null if it compacts
     CleanedTransactions& transactions;
     CleaningStats& stats;
     size_t buffer;
@@ -32,13 +34,15 @@ class GroupCopier {
  private:
   Status open_source();
   Status copy(const BatchScanner::Item& item);
+  Result<BatchFilter::Outcome> erase(const BatchScanner::Item& item);
 
   Tools tools_;
   const SegmentGroup& group_;
   CleanedOutput output_;
   size_t last_filled_ = 0;  // index of the last source that has batches
   size_t source_ = 0;
-  Offset next_ = 0;  // the offset after the last batch that was read
+  Offset next_ = 0;                         // the offset after the last batch that was read
+  std::map<Offset, AbortedEntry> aborted_;  // in an erasing pass, by the offset of the marker
   std::shared_ptr<File> file_;
   std::unique_ptr<BatchScanner> scanner_;  // of source_; null before its first batch
 };

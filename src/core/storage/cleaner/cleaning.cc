@@ -67,15 +67,19 @@ Result<Cleaning::Next> Cleaning::State::step() {
 
 Result<Cleaning::Next> Cleaning::State::prepare() {
   TRIBUTARY_TRY(remove_leftovers(plan.fs, *plan.directory));
+  segments = std::make_shared<SegmentList>(*plan.view.sealed);
+  plan.view.sealed = segments;
+  TRIBUTARY_ASSIGN(compacted, read_compacted_segments(plan.fs, *plan.directory));
+  std::erase_if(compacted, [&](const CompactedSegment& one) { return one.base < plan.view.base_of(0); });
+  if (plan.options.erasing) {
+    end = plan.bound;
+    return plan_groups().and_then([this] { return next_group(); });
+  }
   TRIBUTARY_TRY(read_last_batches(plan, last_batches_at_bound));
   const auto keys = static_cast<uint64_t>(plan.bound - plan.first_dirty);
   TRIBUTARY_ASSIGN(auto made, OffsetMap::make(plan.options.map_bytes, plan.options.map_load_factor, keys,
                                               plan.options.hash_secret));
   map = std::move(made);
-  segments = std::make_shared<SegmentList>(*plan.view.sealed);
-  plan.view.sealed = segments;
-  TRIBUTARY_ASSIGN(compacted, read_compacted_segments(plan.fs, *plan.directory));
-  std::erase_if(compacted, [&](const CompactedSegment& one) { return one.base < plan.view.base_of(0); });
   const Indexer::Range range{plan.first_dirty, plan.bound, plan.options.io_buffer_bytes,
                              plan.config.inflated_limit};
   indexer = std::make_unique<Indexer>(plan.fs, plan.view, range, *map, stats);
@@ -108,10 +112,15 @@ Status Cleaning::State::plan_groups() {
   std::vector<GroupedSegment> found;
   for (size_t i = 0; i < segments->size() && plan.view.base_of(i) < end; ++i) {
     GroupedSegment one{(*segments)[i], i, plan.view.base_of(i + 1), 0, 0};
+    if (plan.options.erasing) {
+      if (plan.options.erasing->segments.contains(one.segment->base)) groups.push_back({std::move(one)});
+      continue;
+    }
     TRIBUTARY_ASSIGN(one.offset_index_bytes, size_of(plan.fs, *one.segment, SegmentPart::kOffsetIndex));
     TRIBUTARY_ASSIGN(one.time_index_bytes, size_of(plan.fs, *one.segment, SegmentPart::kTimeIndex));
     found.push_back(std::move(one));
   }
+  if (plan.options.erasing) return {};
   groups = group_segments(found, {static_cast<uint64_t>(plan.config.segment_bytes),
                                   static_cast<uint64_t>(plan.config.segment_index_bytes), kSegmentsPerGroup});
   return {};
@@ -126,7 +135,9 @@ Result<Cleaning::Next> Cleaning::State::next_group() {
   }
   const auto index_bytes = static_cast<size_t>(plan.config.segment_index_bytes);
   copier = std::make_unique<GroupCopier>(
-      GroupCopier::Tools{plan.view, *filter, transactions, stats, plan.options.io_buffer_bytes},
+      GroupCopier::Tools{plan.view, filter.get(),
+                         plan.options.erasing ? &plan.options.erasing->sift : nullptr, transactions, stats,
+                         plan.options.io_buffer_bytes},
       groups[group],
       CleanedPlace{plan.fs, plan.directory, plan.config.index_interval_bytes, plan.options.longest_segment,
                    index_bytes / kOffsetEntrySize, index_bytes / kTimeEntrySize});

@@ -90,15 +90,21 @@ std::optional<size_t> find_sources(const SegmentList& list, const SegmentGroup& 
 
 }  // namespace
 
-// Returns the first offset that must not be cleaned. The cleaner must not touch the active segment, batches
-// that recovery would read again, young records, or transactions whose marker a power cut may remove.
-Offset Log::Impl::cleaning_bound(TimestampMs now, Offset high_watermark) const {
+// Returns the first offset that must not be rewritten. No pass may touch the active segment, batches that
+// recovery would read again, or transactions whose marker a power cut may remove.
+Offset Log::Impl::settled_bound(Offset high_watermark) const {
   // The gap may hold an abort marker. The aborted records would then replace committed ones.
   if (loss && loss->is_gap()) return 0;
   const Offset settled = std::min(high_watermark, checkpointed_recovery);
   // Snapshots do not say where a transaction began if its marker was in the log when the log was opened.
   if (settled < std::min(opened_end, end_offset) && producers.size() > 0) return 0;
-  Offset bound = std::min({first_unstable(settled), settled, active->base});
+  return std::min({first_unstable(settled), settled, active->base});
+}
+
+// Compaction also spares young records.
+Offset Log::Impl::cleaning_bound(TimestampMs now, Offset high_watermark) const {
+  Offset bound = settled_bound(high_watermark);
+  if (bound == 0) return 0;
   if (config.min_compaction_lag_ms > 0) {
     for (size_t i = floor_index(*sealed, first_dirty_offset()); i < sealed->size(); ++i) {
       if ((*sealed)[i]->max_timestamp <= now - config.min_compaction_lag_ms) continue;
@@ -137,10 +143,39 @@ std::shared_ptr<const SegmentList> Log::Impl::sealed_from_start() const {
   return std::make_shared<SegmentList>(sealed->begin() + static_cast<ptrdiff_t>(first), sealed->end());
 }
 
+Result<std::unique_ptr<Cleaning>> Log::Impl::begin_erasing(const CleaningOptions& options,
+                                                           Offset high_watermark) {
+  const std::set<Offset>& wanted = options.erasing->segments;
+  if (wanted.contains(active->base) && active->size > 0 && staged.empty()) {
+    TRIBUTARY_TRY(repair_tail());
+    TRIBUTARY_TRY(roll(end_offset, 0));
+  }
+  const auto behind = std::ranges::upper_bound(*sealed, *wanted.rbegin(), {}, &Segment::base);
+  const Offset bound = behind == sealed->end() ? active->base : (*behind)->base;
+  if (*wanted.rbegin() >= active->base || bound > settled_bound(high_watermark))
+    return fail(Errc::kBusy, fmt::format("{} waits {}", *directory,
+                                         first_unstable(high_watermark) < bound
+                                             ? "for an open transaction; see 'tributary txn list'"
+                                             : "until its records are replicated and synced"));
+  cleaning = std::make_shared<CleaningBond>();
+  return std::make_unique<Cleaning>(std::make_unique<Cleaning::State>(CleaningPlan{
+      fs,
+      directory,
+      name,
+      config,
+      LogView{sealed, active->log, active->txn_index, active->aborted_count, active->base, active->size},
+      0,
+      bound,
+      {},
+      options,
+      cleaning}));
+}
+
 Result<std::unique_ptr<Cleaning>> Log::Impl::begin_cleaning(const CleaningOptions& options,
                                                             Offset high_watermark) {
   TRIBUTARY_TRY(check_open());
   if (cleaning) return fail(Errc::kBusy, fmt::format("{} is being cleaned", *directory));
+  if (options.erasing) return begin_erasing(options, high_watermark);
   const CleanableLog found = cleanable(options.now, high_watermark);
   if (found.cleanable_bytes == 0) return fail(Errc::kNotFound, fmt::format("{} is clean", *directory));
   TRIBUTARY_ASSERT(found.first_dirty < found.first_uncleanable);
@@ -169,7 +204,8 @@ Result<SegmentRemoval> Log::Impl::swap_cleaned(Cleaning& pass) {
     return fail(Errc::kBusy, fmt::format("{} lost the segments that were to be replaced", *directory));
   }
   for (const GroupedSegment& source : sources) TRIBUTARY_TRY(source.segment->open_all());
-  const auto [removed_below, tombstones_below] = pass.state().filter->take_expired();
+  const auto [removed_below, tombstones_below] =
+      pass.state().filter ? pass.state().filter->take_expired() : BatchFilter::Expired();
   if (copies.note_removed_tombstones(tombstones_below)) store_copies();
   if (pass.state().plan.options.tombstones_kept_from == INT64_MAX)
     TRIBUTARY_TRY(note_unarchived_removals(removed_below));
@@ -206,7 +242,7 @@ void Log::Impl::end_cleaning(Cleaning& pass) {
   if (state.group < state.groups.size()) {
     for (const GroupedSegment& source : state.groups[state.group]) source.segment->let_go();
   }
-  cleaning.reset();
+  if (cleaning == state.plan.bond) cleaning.reset();  // the log may have been opened again meanwhile
 }
 
 void Log::Impl::cancel_cleaning() {

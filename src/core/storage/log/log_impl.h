@@ -125,7 +125,9 @@ struct Log::Impl {
   void note_removed_tombstones(Offset below) {
     removed_tombstones.below = std::max(removed_tombstones.below, below);
   }
+  Offset settled_bound(Offset high_watermark) const;
   Offset cleaning_bound(TimestampMs now, Offset high_watermark) const;
+  Result<std::unique_ptr<Cleaning>> begin_erasing(const CleaningOptions& options, Offset high_watermark);
 
   // log_purge.cc
   void watch_retention(const LogConfig& next, bool must_store = false);

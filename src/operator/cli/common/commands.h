@@ -25,6 +25,8 @@ void add_link_commands(CLI::App& program, Session& session);
 void add_replay_command(CLI::App& program, Session& session);
 void add_archive_commands(CLI::App& program, Session& session);
 void add_table_commands(CLI::App& program, Session& session);
+void add_topic_erase(CLI::App& topic, Session& session);
+void add_erasure_commands(CLI::App& program, Session& session);
 void add_restore_command(CLI::App& program, Session& session);
 void add_produce_command(CLI::App& program, Session& session);
 void add_consume_command(CLI::App& program, Session& session);

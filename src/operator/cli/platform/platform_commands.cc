@@ -1,4 +1,5 @@
 #include "common/commands.h"
+#include "platform/platform_erase.h"
 #include "platform/platform_failover.h"
 #include "platform/platform_recover.h"
 #include "platform/platform_verbs.h"
@@ -116,6 +117,28 @@ void add_platform_verify(CLI::App& platform, Session& session) {
   command.add_flag("--deep", options.deep, "Also read and compare all records and rows");
 }
 
+void add_platform_erase(CLI::App& platform, Session& session) {
+  CLI::App& erase =
+      *platform.add_subcommand("erase", "Erase chosen records from all their copies in all clusters");
+  auto& options = bind(erase, session, platform_erase);
+  erase
+      .add_option("topics", options.topics,
+                  "The platform file, unless it is ./platform.yaml, and then the topics")
+      ->type_name("FILE")
+      ->required();
+  erase.add_option("--secrets", options.secrets, "Authenticate as admin with the secrets in this directory")
+      ->type_name("DIR");
+  add_erase_options(erase, session, options);
+  erase.add_option("--id", options.id, "Give this erasure to the clusters that were down when it began")
+      ->type_name("ID");
+  CLI::App& status = *platform.add_subcommand(
+      "erasure", "Show each place of an erasure in all clusters; fail unless all are done");
+  auto& shown = bind(status, session, platform_erasure);
+  add_platform_options(status, shown, "Authenticate as admin with the secrets in this directory");
+  status.add_option("id", shown.id, "The erasure")->type_name("ID")->required();
+  status.add_option("--wait", shown.wait, "Wait up to this long while it is pending")->type_name("DURATION");
+}
+
 }  // namespace
 
 void add_platform_commands(CLI::App& program, Session& session) {
@@ -131,6 +154,7 @@ void add_platform_commands(CLI::App& program, Session& session) {
   add_platform_leftovers(platform, session);
   add_platform_status(platform, session);
   add_platform_verify(platform, session);
+  add_platform_erase(platform, session);
 }
 
 }  // namespace tributary::cli

@@ -203,6 +203,7 @@ void add_topic_commands(CLI::App& program, Session& session) {
   add_elect(topic, session);
   add_resend(topic, session);
   add_trim_prefix(topic, session);
+  add_topic_erase(topic, session);
 }
 
 }  // namespace tributary::cli

@@ -271,6 +271,20 @@ void lagging_broker_hides_no_rule(Site& site) {
   EXPECT(has(removal.output, "READ") && has(removal.output, "DESCRIBE"));
 }
 
+void erasure_needs_its_own_right(Site& site) {
+  close_with_scram(site);
+  site.form();
+  site.tool("topic create orders -p 1");
+  site.feed("1\n").tool("produce orders -k 4711");
+  const auto erase = [&] { return site.attempt("topic erase orders -k 4711 --no-confirm --force --user anna --password-file anna.password"); };
+  site.tool("acl add anna -o all -t '*'");
+  THROUGHOUT(2 * kSecond, says(erase(), 1, {"DELETE on @erase:orders"}));
+  site.tool("acl add anna -o delete -t @erase: --pattern prefixed");
+  EVENTUALLY(erase());
+  EXPECT(site.read("orders").empty() && site.count_logs_with("User:anna from 10.0.0.1 (client id tributary-cli) ordered erasure") == 1);
+  EXPECT(site.json("erasure list --user bert --password-file bert.password")[0]["places"][0]["topic"] == "(hidden)");
+}
+
 const Subject kSubject("guards",
                        {SCENARIO(shorter_retention_is_counted), SCENARIO(default_in_minutes_is_counted),
                         SCENARIO(brokers_with_other_defaults), SCENARIO(group_beyond_an_estimate_is_named),
@@ -278,7 +292,7 @@ const Subject kSubject("guards",
                         SCENARIO(seeks_trims_and_deletions_are_counted), SCENARIO(nodes_keep_their_user),
                         SCENARIO(nodes_keep_their_rights), SCENARIO(rules_say_who_is_locked_out),
                         SCENARIO(principals_mean_what_is_typed), SCENARIO(check_asks_all_brokers),
-                        SCENARIO(lagging_broker_hides_no_rule), SCENARIO(tool_goes_on_to_the_next_address)});
+                        SCENARIO(lagging_broker_hides_no_rule), SCENARIO(erasure_needs_its_own_right), SCENARIO(tool_goes_on_to_the_next_address)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::guards

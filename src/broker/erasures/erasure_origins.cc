@@ -1,0 +1,96 @@
+#include "erasures/erasure_origins.h"
+
+namespace tributary::broker {
+namespace {
+
+using reports::Erasure;
+using reports::ErasurePlace;
+
+ErasurePlace place_of_source(const erasure::Source& source, const Erasure& erasure) {
+  ErasurePlace place{fmt::format("source {} of link {}", source.name.topic, source.name.link)};
+  if (!erasure.follows_links) {
+    place.give_up(
+        "another cluster has the records too; 'tributary platform erase' erases them in all clusters");
+  } else if (!std::ranges::contains(erasure.links, source.name.link)) {
+    place.give_up("it is not in the platform file, and may be Apache Kafka; delete the records there");
+  } else if (!std::ranges::contains(erasure.names, source.name.topic)) {
+    place.give_up("that topic was not named, so it keeps its records");
+  }
+  return place;
+}
+
+void check_source(ErasureService& service, const erasure::Source& source, const Erasure& erasure,
+                  ErasurePlace& place) {
+  const auto there = service.peers->ask_source(source.name.link, erasure.id);
+  if (!there && there.error().code == Errc::kUnsupported) return place.give_up(there.error().message);
+  if (!there) return place.hold(there.error().message);
+  const auto own = std::ranges::find(*there, source.name.topic, &Erasure::topic);
+  if (own == there->end()) {
+    if (!source.is_gone)
+      place.hold(fmt::format(
+          "its cluster has not got the erasure; repeat 'tributary platform erase' with --id {}", erasure.id));
+  } else if (own->is_cancelled) {
+    place.give_up("the erasure was cancelled there");
+  } else if (own->step == Erasure::kErasing) {
+    place.hold("the erasure is still running there");
+  }
+}
+
+// Records that the link had fetched before the source was erased may still be on their way.
+void check_copies(const std::string& link, const std::vector<reports::ErasureCopy>& copies,
+                  std::map<std::string, Offset>& goals, ErasurePlace& place) {
+  for (const reports::ErasureCopy& copy : copies) {
+    if (copy.link != link) continue;
+    const std::string name = fmt::format("{}/{}", link, copy.name);
+    const bool is_new = copy.source_end >= 0 && goals.try_emplace(name, copy.source_end).second;
+    if (is_new || copy.source_end < 0 || copy.position < std::min(goals[name], copy.source_end))
+      place.hold(fmt::format("the link has to catch up with {}", copy.name));
+  }
+}
+
+Result<std::vector<erasure::Source>> find_sources(ErasureService& service, const Erasure& erasure) {
+  const control::ImagePtr image = service.image();
+  TRIBUTARY_ASSIGN(const auto cluster, describe_topics(service, *image, false));
+  return erasure::sources_of(cluster, erasure);
+}
+
+}  // namespace
+
+Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
+                              const reports::ErasureSelector& selector,
+                              const std::vector<reports::ErasureCopy>& copies,
+                              std::map<std::string, Offset>& goals) {
+  Origins origins;
+  bool has_awaited = !selector.origins.empty();
+  for (const Erasure& other : erasure::read_erasures(*service.image(), erasure.id)) {
+    if (other.step == Erasure::kErasing && std::ranges::contains(selector.origins, other.topic))
+      origins.places.emplace_back("records from " + other.topic)
+          .hold("more may come until that topic is erased");
+  }
+  TRIBUTARY_ASSIGN(const auto sources, find_sources(service, erasure));
+  for (const erasure::Source& source : sources) {
+    ErasurePlace& place = origins.places.emplace_back(place_of_source(source, erasure));
+    if (place.state != ErasurePlace::kDone) continue;
+    has_awaited = true;
+    const bool has_ended_there = selector.is_final;
+    check_source(service, source, erasure, place);
+    // The source may be down again, but it has had its erasure.
+    if (has_ended_there && place.state == ErasurePlace::kPending) place = {place.name};
+    if (!has_ended_there && place.state == ErasurePlace::kDone)
+      check_copies(source.name.link, copies, goals, place);
+  }
+  origins.have_passed = has_awaited && !selector.is_final &&
+                        !std::ranges::contains(origins.places, ErasurePlace::kPending, &ErasurePlace::state);
+  return origins;
+}
+
+Result<std::vector<ErasurePlace>> unreached_sources(ErasureService& service, const Erasure& erasure) {
+  TRIBUTARY_ASSIGN(const auto sources, find_sources(service, erasure));
+  std::vector<ErasurePlace> places;
+  for (const erasure::Source& source : sources)
+    if (ErasurePlace place = place_of_source(source, erasure); place.state != ErasurePlace::kDone)
+      places.push_back(std::move(place));
+  return places;
+}
+
+}  // namespace tributary::broker

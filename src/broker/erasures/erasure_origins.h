@@ -1,0 +1,22 @@
+// A topic can get matching records after its erasure has begun: from another topic of the cluster, or over a
+// link. So its erasure waits until theirs have ended and the links have caught up, and then searches again.
+#pragma once
+#include "erasures/erasure_peers.h"
+
+namespace tributary::broker {
+
+struct Origins {
+  std::vector<reports::ErasurePlace> places;
+  bool have_passed = false;  // just now, so the selector needs new ends
+};
+// `copies` are those of the last round. `goals` is what this function keeps from one round to the next.
+// Blocks.
+Result<Origins> check_origins(ErasureService& service, const reports::Erasure& erasure,
+                              const reports::ErasureSelector& selector,
+                              const std::vector<reports::ErasureCopy>& copies,
+                              std::map<std::string, Offset>& goals);
+// Returns the sources that an erasure is not going to reach, for a preview.
+Result<std::vector<reports::ErasurePlace>> unreached_sources(ErasureService& service,
+                                                             const reports::Erasure& erasure);
+
+}  // namespace tributary::broker

@@ -1,0 +1,235 @@
+// An erasure takes one customer's records from every disk and every object, and leaves all others. Its proof
+// waits for what it cannot reach.
+#include "scenarios/archived.h"
+#include "unit/table/table_reader.h"
+
+namespace tributary::sim::daemon::erasures {
+namespace {
+
+constexpr const char* kCustomer = R"(--filter 'json("/customer") == "secret"')";
+
+// Every tenth record is the customer's.
+Words orders(int from, int until, bool with_customer = true) {
+  Words values;
+  for (int n = from; n < until; ++n) {
+    if (n % 10 != 3 || with_customer)
+      values.push_back(fmt::format(R"({{"customer":"{}","n":{}}})", n % 10 == 3 ? "secret" : "other", n));
+  }
+  return values;
+}
+
+void produce_plain(const Site& site, const std::string& topic, const Words& values, int partition = 0) {
+  site.feed(fmt::format("{}\n", fmt::join(values, "\n"))).tool("produce {} -p {} -z none", topic, partition);
+}
+
+std::string erase(const Site& site, const std::string& topic = "orders", const char* options = "") {
+  return site
+      .attempt("topic erase {} {} --no-confirm --force --wait 0s --output json {}", topic, kCustomer, options)
+      .json()["id"];
+}
+
+void expect_state(const Site& site, const std::string& id, std::string_view state) {
+  WITHIN(3 * kMinute, site.json("erasure status {}", id)["state"] == state);
+  EXPECT((site.attempt("erasure status {}", id).code == 0) == (state == "done"));
+}
+
+Words files_with(const Site& site, int node, std::string_view text) {
+  Words paths = site[node].disk("/disk0").find("/disk0");
+  EXPECT(!paths.empty());
+  std::erase_if(paths, [&](const std::string& path) { return !site[node].read(path).contains(text); });
+  return paths;
+}
+
+void expect_no_trace(Site& site, const Ids& nodes = {1, 2, 3}) {
+  for (const auto& [key, content] : bucket().objects.objects())
+    if (as_text(content).contains("secret")) found("exposed", "the object {} has the customer", key);
+  for (const int node : nodes) {
+    for (const std::string& path : files_with(site, node, "secret"))
+      found("exposed", "{} of node {} has the customer", path, node);
+    EXPECT(!has(site.log(node), "secret"));
+  }
+}
+
+Words rows_in_table(const std::string& topic) {
+  const Words versions = keys_with({"tables/", fmt::format("/{}/metadata/", topic)});
+  if (versions.empty()) return {};
+  Words values;
+  for (const Json& row : table::test::TableContent(bucket().objects.objects(),
+                                                   versions[0].substr(0, versions[0].rfind('/') + 1))
+                             .rows)
+    values.push_back(row["value_text"].get<std::string>());
+  return sorted(values);
+}
+
+void logs_lose_only_the_customer(Site& site) {
+  site.form();
+  site.tool("topic create orders -p 2");
+  produce_plain(site, "orders", orders(0, 100));
+  site.produce("orders", orders(100, 200), 1);
+  EXPECT(
+      says(site.attempt("topic erase orders {} --no-confirm", kCustomer), 1, {"20 of the 200", "--force"}));
+  EXPECT(says(site.attempt("topic erase orders {} --force", kCustomer), 2, {"--no-confirm"}));
+  EXPECT(says(site.attempt("topic erase orders --key nobody --no-confirm"), 1, {"matches no record"}));
+  EXPECT(says(site.attempt("topic erase orders --filter 'offset == 3' --no-confirm"), 2, {"offset"}));
+  EXPECT(says(site.attempt("topic erase order {} --no-confirm", kCustomer), 1, {"no topic order"}));
+  EXPECT(site.json("topic erase orders {} --dry-run", kCustomer)[0]["found"] == 20 &&
+         site.json("erasure list").empty());
+  site.expect_records("orders", orders(0, 100));
+
+  const std::string id = erase(site);
+  expect_state(site, id, "done");
+  EXPECT(site.json("erasure status {}", id)["places"][0]["erased"] == 20);
+  expect_no_trace(site);
+  site.kill({1, 2, 3});
+  site.form();
+  site.expect_records("orders", orders(0, 100, false));
+  site.expect_records("orders", orders(100, 200, false), 1);
+  EXPECT(site.partition("orders").end == 100);
+}
+
+void later_records_stay(Site& site) {
+  site.form();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 10));
+  site.stop({3});
+  const std::string id = erase(site);
+  produce_plain(site, "orders", orders(10, 20));
+  site.form({3});
+  expect_state(site, id, "done");
+  Words expected = orders(0, 10, false);
+  expected.append_range(orders(10, 20));
+  site.expect_records("orders", expected);
+}
+
+void proof_waits_for_a_broker(Site& site) {
+  site.form();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 100));
+  site.kill({3});
+  EVENTUALLY(site.broker(3).state != "up" && site.partition("orders").isr.size() == 2);
+  const std::string id = erase(site);
+  site.expect_records("orders", orders(0, 100, false));
+  os::sleep(2 * kMinute);
+  EXPECT(says(site.attempt("erasure status {}", id), 1, {"broker 3", "it is down", "pending"}));
+  site.kill({1, 2});
+  site.form();
+  expect_state(site, id, "done");
+  expect_no_trace(site);
+}
+
+void cancelling_deletes_the_filter(Site& site) {
+  site.form();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 10));
+  site.stop({3});
+  const std::string id = erase(site);
+  site.expect_records("orders", orders(0, 10, false));
+  site.tool("erasure cancel {}", id);
+  expect_state(site, id, "cancelled");
+  EVENTUALLY(files_with(site, 1, "/customer").empty() && files_with(site, 2, "/customer").empty());
+}
+
+void archive_files_and_table(Site& site) {
+  use_hourly_files(site, "orders");
+  site.form();
+  site.tool("topic create orders -p 1 -c tributary.table=records {}", kTiered);
+  for (int n = 0; n < 200; n += 50) {
+    std::string lines;
+    for (const std::string& value : orders(n, n + 50)) lines += fmt::format("{} {}\n", hour(n / 50), value);
+    site.feed(lines).tool(R"(produce orders -z none -f '%d %v\n')");
+    wait_for_upload("orders", n + 50);
+  }
+  leave_disks(site, "orders", 150);
+  site.expect_records("orders", orders(0, 200));
+  EVENTUALLY(rows_in_table("orders") == sorted(orders(0, 200)) &&
+             keys_with({"orders/hourly", ".avro"}).size() == 4);
+  const Words files = keys_with({"orders/hourly", ".avro"});
+  Objects originals;
+  for (const std::string& key : stored_segments("orders")) originals[key] = object_at(key);
+
+  deny("PUT", ".log");
+  const std::string id = erase(site);
+  EVENTUALLY(says(site.attempt("erasure status {}", id), 1, {"archive", "AccessDenied"}));
+  admit_all();
+  expect_state(site, id, "done");
+  expect_no_trace(site);
+  EXPECT(keys_with({"orders/hourly", ".avro"}) == files &&
+         rows_in_table("orders") == sorted(orders(0, 200, false)));
+  EXPECT(keys_with({"tables/", ".parquet"}).size() <= 8);
+  site.expect_records("orders", orders(0, 200, false));
+  site.tool("archive verify --deep");
+  site.tool("table verify orders");
+
+  put_back(originals);
+  site.tool("restore orders --into again --include-deleted --wait");
+  site.expect_records("again", orders(0, 200, false));
+}
+
+void deleted_topics_and_copies(Site& site) {
+  use_bucket(site, "orders");
+  site.form();
+  for (const int first : {0, 100}) {
+    if (first > 0) site.tool("topic delete orders");
+    site.tool("topic create orders -p 1");
+    produce_plain(site, "orders", orders(first, first + 50));
+    EVENTUALLY(std::ssize(keys_with({"/orders/", ".log"})) > first / 100);
+  }
+  site.tool("restore orders --into restored --wait");
+  site.tool("topic create unrelated -p 1");
+  site.produce("unrelated", orders(0, 10));
+  expect_state(site, erase(site), "done");
+  site.expect_records("restored", orders(100, 150, false));
+  site.expect_records("unrelated", orders(0, 10));
+  site.tool("topic delete unrelated");
+  os::sleep(70 * kSecond);
+  expect_no_trace(site);
+}
+
+void earlier_value_of_a_key_does_not_return(Site& site) {
+  use_bucket(site, "orders");
+  site.form();
+  site.tool("topic create orders -p 1 -c cleanup.policy=compact -c tributary.table=latest");
+  const auto write = [&](const char* key, const std::string& value) {
+    site.feed(value + "\n").tool("produce orders -z none -k {}", key);
+  };
+  write("a", orders(0, 1)[0]);
+  write("b", orders(1, 2)[0]);
+  write("a", orders(3, 4)[0]);
+  EVENTUALLY(rows_in_table("orders").size() == 2);
+  expect_state(site, erase(site), "done");
+  site.expect_records("orders", orders(1, 2));
+  EXPECT(rows_in_table("orders") == orders(1, 2));
+  site.tool("restore orders --into again --wait");
+  site.expect_records("again", orders(1, 2));
+}
+
+void what_stays_is_named(Site& site) {
+  use_bucket(site, "orders");
+  site.form();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 10));
+  wait_for_upload("orders", 10);
+  deny("DELETE", ".log");
+  std::string id = erase(site);
+  expect_state(site, id, "incomplete");
+  EXPECT(says(site.attempt("erasure status {}", id), 1, {"archive", "incomplete", "AccessDenied"}));
+  admit_all();
+  expect_state(site, erase(site), "done");
+
+  produce_plain(site, "orders", {"secret, but not JSON"});
+  id = erase(site);
+  expect_state(site, id, "incomplete");
+  EXPECT(says(site.attempt("erasure status {}", id), 1, {"cannot read", "offset 10 of partition 0"}));
+  site.tool(R"(topic erase orders --filter 'contains("secret")' --no-confirm --force)");
+  expect_no_trace(site);
+  site.expect_records("orders", orders(0, 10, false));
+}
+
+const Subject kSubject("erasures",
+                       {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay),
+                        SCENARIO(proof_waits_for_a_broker), SCENARIO(cancelling_deletes_the_filter),
+                        SCENARIO(archive_files_and_table), SCENARIO(deleted_topics_and_copies),
+                        SCENARIO(earlier_value_of_a_key_does_not_return), SCENARIO(what_stays_is_named)});
+
+}  // namespace
+}  // namespace tributary::sim::daemon::erasures
