@@ -43,7 +43,7 @@ class Cluster {
   explicit Cluster(ClusterOptions options) : options_(std::move(options)) {}
 
   // Describes these topics, or all of them. It never creates a topic.
-  Result<Metadata> metadata(const std::optional<std::vector<std::string>>& topics);
+  Result<Metadata> metadata(const std::optional<std::vector<std::string>>& topics, int32_t node = kAnyBroker);
   // For commands that act on the whole cluster, or judge it. Fails with kDenied if rules may hide a topic
   // from this login.
   Result<Metadata> whole_metadata();

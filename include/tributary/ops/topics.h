@@ -20,6 +20,10 @@ using Positions = std::map<PartitionId, Offset>;
 // out.
 Result<Metadata> find_topics(Session& session, const std::vector<std::string>& names, bool regex);
 
+// Like find_topics(), for commands that act on all partitions. A broker whose metadata lags would leave out
+// new ones, so each topic is described by the broker that knows the most.
+Result<Metadata> find_whole_topics(Session& session, const std::vector<std::string>& names);
+
 // Fails with kNotFound if the topic does not exist.
 Result<TopicInfo> find_topic(Session& session, const std::string& name);
 

@@ -85,7 +85,7 @@ bool Cluster::drop(int32_t node) {
   return false;
 }
 
-Result<Metadata> Cluster::metadata(const std::optional<std::vector<std::string>>& topics) {
+Result<Metadata> Cluster::metadata(const std::optional<std::vector<std::string>>& topics, int32_t node) {
   wire::MetadataRequest request;
   request.allow_auto_topic_creation = false;
   if (topics) {
@@ -94,7 +94,7 @@ Result<Metadata> Cluster::metadata(const std::optional<std::vector<std::string>>
   } else {
     request.topics = std::nullopt;
   }
-  TRIBUTARY_ASSIGN(const auto answer, ask<wire::MetadataResponse>(kAnyBroker, request));
+  TRIBUTARY_ASSIGN(const auto answer, ask<wire::MetadataResponse>(node, request));
   Metadata metadata = to_metadata(*answer);
   brokers_.clear();
   for (const BrokerInfo& broker : metadata.brokers) brokers_[broker.id] = broker.address;

@@ -478,7 +478,7 @@ Result<std::optional<ReplayPlan>> replay(Session& session, const ReplayOptions& 
   }
   ReplayPlan plan{.topic = options.topic, .into = options.into};
   TRIBUTARY_ASSIGN(plan.definition.times, times_of(session, options));
-  TRIBUTARY_ASSIGN(plan.source, find_topics(session, {options.topic}, false));
+  TRIBUTARY_ASSIGN(plan.source, find_whole_topics(session, {options.topic}));
   if (plan.source.topics.empty()) return std::nullopt;
   TRIBUTARY_TRY(check_target_is_writable(session, options.into));
   const TopicInfo whole = plan.source.topics.front();

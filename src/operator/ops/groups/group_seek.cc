@@ -121,7 +121,7 @@ Result<Metadata> partitions_to_move(Session& session, const std::vector<std::str
   std::vector<std::string> names;
   names.reserve(chosen.size());
   for (const auto& [name, partitions] : chosen) names.push_back(name);
-  TRIBUTARY_ASSIGN(Metadata found, find_topics(session, names, false));
+  TRIBUTARY_ASSIGN(Metadata found, find_whole_topics(session, names));
   TRIBUTARY_TRY(require_topics(session, found));
   for (TopicInfo& topic : found.topics) {
     Metadata one;

@@ -160,7 +160,7 @@ Result<std::vector<PlannedTrim>> plan_trims(Session& session, const TopicTrimOpt
   if (bound.kind == OffsetBound::Kind::kTimestamp)
     session.report.note("the records from " + describe_time(bound.value, session.now()) + " onward are kept");
   TRIBUTARY_ASSIGN(const auto chosen, parse_partitions(options.partitions));
-  TRIBUTARY_ASSIGN(Metadata topics, find_topics(session, options.topics.names, false));
+  TRIBUTARY_ASSIGN(Metadata topics, find_whole_topics(session, options.topics.names));
   TRIBUTARY_TRY(require_topics(session, topics));
   keep_partitions(session, topics, chosen);
   std::erase_if(topics.topics, [&](const TopicInfo& topic) {

@@ -150,6 +150,21 @@ Result<Metadata> find_topics(Session& session, const std::vector<std::string>& n
   return found;
 }
 
+Result<Metadata> find_whole_topics(Session& session, const std::vector<std::string>& names) {
+  TRIBUTARY_ASSIGN(Metadata found, find_topics(session, names, false));
+  Cluster hasty = session.cluster().with_timeout(std::chrono::seconds(2));
+  for (const BrokerInfo& broker : found.brokers) {
+    const auto own = hasty.metadata(names, broker.id);
+    if (!own && own.error().code == Errc::kCancelled) return own;
+    for (TopicInfo& topic : found.topics) {
+      const TopicInfo* other = own ? own->find(topic.name) : nullptr;
+      if (other != nullptr && other->id == topic.id && other->partitions.size() > topic.partitions.size())
+        topic = *other;
+    }
+  }
+  return found;
+}
+
 Result<TopicInfo> find_topic(Session& session, const std::string& name) {
   TRIBUTARY_ASSIGN(Metadata found, session.cluster().metadata(std::vector{name}));
   const wire::ErrorCode code =

@@ -276,13 +276,32 @@ void erasure_needs_its_own_right(Site& site) {
   site.form();
   site.tool("topic create orders -p 1");
   site.feed("1\n").tool("produce orders -k 4711");
-  const auto erase = [&] { return site.attempt("topic erase orders -k 4711 --no-confirm --force --user anna --password-file anna.password"); };
+  const auto erase = [&] {
+    return site.attempt(
+        "topic erase orders -k 4711 --no-confirm --force --user anna --password-file anna.password");
+  };
   site.tool("acl add anna -o all -t '*'");
   THROUGHOUT(2 * kSecond, says(erase(), 1, {"DELETE on @erase:orders"}));
-  site.tool("acl add anna -o delete -t @erase: --pattern prefixed");
+  site.tool("acl add anna -o delete -t @erase: --prefix");
   EVENTUALLY(erase());
-  EXPECT(site.read("orders").empty() && site.count_logs_with("User:anna from 10.0.0.1 (client id tributary-cli) ordered erasure") == 1);
-  EXPECT(site.json("erasure list --user bert --password-file bert.password")[0]["places"][0]["topic"] == "(hidden)");
+  EXPECT(site.read("orders").empty() &&
+         site.count_logs_with("User:anna from 10.0.0.1 (client id tributary-cli) ordered erasure") == 1);
+  EXPECT(site.json("erasure list --user bert --password-file bert.password")[0]["places"][0]["topic"] ==
+         "(hidden)");
+}
+
+void lagging_broker_hides_no_partition(Site& site) {
+  site.separate({1}, {2, 3, 4});
+  site.form({1, 2, 3, 4});
+  site.via(2).tool("topic create orders -p 1 -r 1");
+  EVENTUALLY(has(site.via(4).tool("topic list"), "orders"));
+  site.cut(1, 4);
+  site.via(2).tool("topic add-partitions orders -p 7");
+  for (const char* command : {"replay orders --into again", "topic trim-prefix orders --offset end",
+                              "group seek readers --topics orders --to start"}) {
+    const Outcome outcome = site.via(4).attempt("{} --dry-run", command);
+    EXPECT(outcome.code != 0 || has(outcome.output, " 6 "));
+  }
 }
 
 const Subject kSubject("guards",
@@ -292,7 +311,8 @@ const Subject kSubject("guards",
                         SCENARIO(seeks_trims_and_deletions_are_counted), SCENARIO(nodes_keep_their_user),
                         SCENARIO(nodes_keep_their_rights), SCENARIO(rules_say_who_is_locked_out),
                         SCENARIO(principals_mean_what_is_typed), SCENARIO(check_asks_all_brokers),
-                        SCENARIO(lagging_broker_hides_no_rule), SCENARIO(erasure_needs_its_own_right), SCENARIO(tool_goes_on_to_the_next_address)});
+                        SCENARIO(lagging_broker_hides_no_rule), SCENARIO(lagging_broker_hides_no_partition),
+                        SCENARIO(erasure_needs_its_own_right), SCENARIO(tool_goes_on_to_the_next_address)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::guards
