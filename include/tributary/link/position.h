@@ -120,6 +120,13 @@ struct PositionBatch {
     return data_records > 0 && !batch.is_control() && batch.last_offset_delta() + 1 == data_records &&
            batch.stored_crc() == data_crc;
   }
+  // Also true if compaction or an erasure has changed the batch. The position is at offset `at` of the log,
+  // with this epoch: both were written together, and a log that was cut between them has another epoch.
+  bool is_followed_by(const wire::BatchView& batch, Offset at, LeaderEpoch epoch) const {
+    const bool fills_its_place =
+        !batch.is_control() && batch.leader_epoch() == epoch && batch.last_offset() == at + data_records;
+    return batch.base_offset() == at + 1 && (fills_its_place || speaks_of(batch));
+  }
 };
 
 std::vector<uint8_t> encode_position(const PositionBatch& position, Offset base_offset, LeaderEpoch epoch,

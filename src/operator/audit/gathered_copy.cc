@@ -108,8 +108,7 @@ Result<Copy::Progress> GatheredCopy::find_progress() {
     const Result<Log>& now = route_.here.at(here);
     if (!now && is_fed) return tl::unexpected(now.error());
     if (!now) continue;
-    GatheredLog& log =
-        route_.gathered.try_emplace(here, route_.target, here, cleanup_.is_compacted).first->second;
+    GatheredLog& log = route_.gathered.try_emplace(here, route_.target, here).first->second;
     TRIBUTARY_TRY(log.follow(*now, is_fed));
     for (const auto& [key, last] : log.last()) {
       const auto shared = shared_with(key);

@@ -22,10 +22,7 @@ Result<std::optional<PositionReader::Entry>> PositionReader::next() {
     TRIBUTARY_ASSIGN(const auto batch, batches_.next());
     if (!batch) return std::nullopt;
     if (!batch->is_control()) {
-      const bool is_cleaned = awaiting && is_compacted_ && batch->leader_epoch() == epoch &&
-                              batch->last_offset() == at + awaiting->data_records;
-      const bool counts =
-          awaiting && batch->base_offset() == at + 1 && (is_cleaned || awaiting->speaks_of(*batch));
+      const bool counts = awaiting && awaiting->is_followed_by(*batch, at, epoch);
       return counts ? Entry{at, std::move(awaiting->sources), batch} : Entry{batch->base_offset(), {}, batch};
     }
     TRIBUTARY_ASSIGN(awaiting, link::decode_position(*batch));

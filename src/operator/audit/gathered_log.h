@@ -16,8 +16,8 @@ class PositionReader {
     Offset end() const { return data ? data->next_offset() : at + 1; }
   };
 
-  PositionReader(Side& side, const PartitionId& id, Range range, bool is_compacted)
-      : batches_(side, id, range, ops::Isolation::kReadUncommitted), is_compacted_(is_compacted) {}
+  PositionReader(Side& side, const PartitionId& id, Range range)
+      : batches_(side, id, range, ops::Isolation::kReadUncommitted) {}
 
   // Returns null at the end. The entry's batch is valid until the next call.
   Result<std::optional<Entry>> next();
@@ -25,19 +25,17 @@ class PositionReader {
 
  private:
   BatchReader batches_;
-  const bool is_compacted_;
 };
 
 class GatheredLog {
  public:
   using Positions = std::map<link::SourceKey, link::SourcePosition>;
 
-  GatheredLog(Side& side, PartitionId id, bool is_compacted)
-      : side_(side), id_(std::move(id)), is_compacted_(is_compacted) {}
+  GatheredLog(Side& side, PartitionId id) : side_(side), id_(std::move(id)) {}
 
   const PartitionId& id() const { return id_; }
   Range range() const { return range_; }
-  PositionReader read(Offset from) { return {side_, id_, {from, range_.until}, is_compacted_}; }
+  PositionReader read(Offset from) { return {side_, id_, {from, range_.until}}; }
 
   // Updates last(). Unless a link may write here, it does not look far back for positions.
   Status follow(const Log& log, bool is_fed);
@@ -63,7 +61,6 @@ class GatheredLog {
 
   Side& side_;
   const PartitionId id_;
-  const bool is_compacted_;
   Range range_;
   Offset followed_ = 0;       // last() has the positions below
   bool is_complete_ = false;  // last() has all sources

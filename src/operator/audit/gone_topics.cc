@@ -107,12 +107,10 @@ Result<std::optional<Offset>> archived_end(Side& source, const Subject& subject)
 Result<std::optional<link::SourcePosition>> last_position(Route& route, const Subject& subject) {
   const client::TopicInfo* target = route.target.topic(subject.into);
   if (target == nullptr) return std::nullopt;
-  TRIBUTARY_ASSIGN(const Cleanup cleanup, route.target.cleanup(subject.into));
   for (const client::PartitionInfo& partition : target->partitions) {
     const PartitionId here{subject.into, partition.index};
     TRIBUTARY_ASSIGN(const Log now, Result<Log>(route.here.at(here)));
-    GatheredLog& log =
-        route.gathered.try_emplace(here, route.target, here, cleanup.is_compacted).first->second;
+    GatheredLog& log = route.gathered.try_emplace(here, route.target, here).first->second;
     TRIBUTARY_TRY(log.follow(now, true));
     const auto found =
         log.last().find({subject.cluster_id, subject.topic, subject.topic_id, subject.partition});

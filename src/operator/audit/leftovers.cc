@@ -211,8 +211,7 @@ class LeftoverReader {
   }
 
   Status read_gathered(Side& target, const PartitionId& id, const Log& now) {
-    TRIBUTARY_ASSIGN(const Cleanup cleanup, target.cleanup(id.first));
-    GatheredLog log(target, id, cleanup.is_compacted);
+    GatheredLog log(target, id);
     TRIBUTARY_TRY(log.follow(now, true));
     for (const auto& [key, last] : log.last()) {
       const auto unrestored = first_unrestored(key);

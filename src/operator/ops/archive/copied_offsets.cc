@@ -18,12 +18,16 @@ using GatheredEnds = std::map<link::SourceKey, Offset>;
 Result<bool> read_gathered_ends(Cluster& cluster, const BatchRange& range, GatheredEnds& ends) {
   bool is_complete = false;
   std::optional<link::PositionBatch> last;
+  Offset at = 0;
+  LeaderEpoch epoch = kNoLeaderEpoch;
   const auto take = [&] {
     is_complete |= last->is_complete();
     for (const link::SourcePosition& one : last->sources) ends[one.source] = one.next;
   };
   TRIBUTARY_TRY(read_batches(cluster, range, [&](const wire::BatchView& batch) -> Status {
-    if (last && last->speaks_of(batch)) take();
+    if (last && last->is_followed_by(batch, at, epoch)) take();
+    at = batch.base_offset();
+    epoch = batch.leader_epoch();
     TRIBUTARY_ASSIGN(last, link::decode_position(batch));
     if (last && last->is_complete()) take();
     return {};
