@@ -412,6 +412,18 @@ paths:
         '200': {description: Done., content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/TrimmedPartition'}}}}}
         default: {$ref: '#/components/responses/Error'}
 
+  /v1/erasures:
+    parameters: [{$ref: '#/components/parameters/report'}]
+    get:
+      operationId: listErasures
+      tags: [topics]
+      summary: List the erasures with the state of each place, the newest first
+      responses:
+        '200':
+          description: Found.
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Erasure'}}}}
+        default: {$ref: '#/components/responses/Error'}
+
   /v1/topics/{topic}/clients:
     parameters:
       - {$ref: '#/components/parameters/topic'}
@@ -1991,6 +2003,26 @@ components:
         cluster_id: {type: string}
         topics: {type: array, items: {$ref: '#/components/schemas/ArchivedTopic'}}
         faults: {type: array, items: {$ref: '#/components/schemas/ArchiveFault'}}
+    ErasurePlace:
+      type: object
+      required: [cluster, topic, place, state, reason, erased]
+      properties:
+        cluster: {type: [string, 'null'], description: Only the commands for a platform name it.}
+        topic: {type: [string, 'null']}
+        place: {type: string}
+        state: {type: string, enum: [done, pending, impossible]}
+        reason: {type: [string, 'null']}
+        erased: {type: integer, description: The number of records or rows.}
+    Erasure:
+      type: object
+      required: [id, state, principal, begun, ended, places]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [done, pending, incomplete, cancelled]}
+        principal: {type: string}
+        begun: {type: [string, 'null']}
+        ended: {type: [string, 'null']}
+        places: {type: array, items: {$ref: '#/components/schemas/ErasurePlace'}}
     TableRow:
       type: object
       required: [table, kind, state, rows, files, size_bytes, unparsed, lag_seconds, complete_until, broker, problem]

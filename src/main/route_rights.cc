@@ -63,6 +63,7 @@ constexpr Rights kRights[] = {
     {"GET", "/v1/topics/*/partitions", {kSeeTopic}},
     {"POST", "/v1/topics/*/partitions", {Need{kAlter, Type::kTopic, true}}},
     {"POST", "/v1/topics/*/trim", {Need{kDelete, Type::kTopic, true}}},
+    {"GET", "/v1/erasures", {kSeeTopics}},
     {"GET", "/v1/topics/*/clients", {kSeeTopic, kSeeGroups}},
     {"GET", "/v1/topics/*/timeline", {kSeeTopic}},
     {"GET", "/v1/topics/*/settings", {Need{kDescribeConfigs, Type::kTopic, true}}},

@@ -71,6 +71,9 @@ start_offset end_offset message`))
 `archive resume` | `was_held`
 `archive settings` | array of objects whose fields depend on `type`: `config` (`name value`), `user` (`name mechanism iterations`), \
 `quota` (`entity name value`), `acl` ({Rule})
+`topic erase`, `platform erase`, `erasure status`, `erasure cancel`, `platform erasure` | {Erasure}
+`topic erase` and `platform erase` with `--dry-run` | array of `cluster topic place state reason searched found`
+`erasure list` | array of objects as for `erasure status`
 `table list` | array of {TableRow}
 `table describe` | {TableDetail}
 `table verify` | `table rows matched missing duplicated unexpected unchecked examples`

@@ -3,6 +3,7 @@
 #include "tributary/config/setting.h"
 #include "tributary/control/group_settings.h"
 #include "tributary/ops/config_verbs.h"
+#include "tributary/ops/erasures.h"
 #include "tributary/ops/topic_clients.h"
 #include "tributary/ops/topic_verbs.h"
 
@@ -186,6 +187,7 @@ constexpr Route kTopicRoutes[] = {
     {"GET", "/v1/topics/*/partitions", "topic describe", get_partitions},
     {"POST", "/v1/topics/*/partitions", "topic add-partitions", post_partitions},
     {"POST", "/v1/topics/*/trim", "topic trim-prefix", post_trim},
+    {"GET", "/v1/erasures", "erasure list", without_options<ops::erasure_list>},
     {"GET", "/v1/topics/*/clients", "topic clients", get_clients},
     {"GET", "/v1/topics/*/settings", "config list", get_topic_settings},
     {"PATCH", "/v1/topics/*/settings", "topic alter-config", patch_topic_settings},

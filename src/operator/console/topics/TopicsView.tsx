@@ -12,6 +12,7 @@ import { Panel } from "../ui/Panel";
 import { Column } from "../ui/Table";
 import { TopicLink, View } from "../ui/View";
 import { CreateTopic } from "./dialogs";
+import { ErasuresPanel } from "./ErasuresPanel";
 import { countersOf, TopicState } from "./topic";
 
 function columnsOf(ratesOf: (key: string) => number[]): Column<TopicRow>[] {
@@ -88,6 +89,7 @@ export function TopicsView() {
           />
         )}
       </Panel>
+      <ErasuresPanel />
     </View>
   );
 }

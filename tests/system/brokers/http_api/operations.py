@@ -257,6 +257,9 @@ def archive(cluster: Cluster) -> None:
         cluster.tool("topic", "alter-config", "old", "--set", "tributary.table=records")
         eventually("the table is written", lambda: api.watch("tables", "table", "rows")() == ["old", 100])
         assert "value_text" in values_of(api.ask("GET topics/old/table")["columns"], ("name",))
+        assert api.read("erasures") == []
+        cluster.tool("topic", "erase", "again", "--filter", 'contains("150")', "--no-confirm", "--force")
+        assert [one["state"] for one in api.read("erasures")] == ["done"]
 
 
 SCENARIOS = (topics_and_settings, groups, schemas, transactions, users_rules_and_quotas, brokers_and_quorum, links, archive)

@@ -26,6 +26,15 @@ export const tests = {
     await cluster.tool("topic", "delete", "table");
   },
 
+  async "shows an erasure without its filter"({ cluster, open }) {
+    await cluster.createTopic("customers");
+    const { id } = await cluster.json("topic", "erase", "customers", "--key", "c4711", "--no-confirm", "--force");
+    const page = await open(cluster.url("topics"));
+    await shows(table(page, "Erasures"), id, "customers", "Done", "1 of 1 done");
+    assert.doesNotMatch(await page.getByRole("main").innerText(), /c4711/);
+    await cluster.tool("topic", "delete", "customers");
+  },
+
   async "creates a topic"({ cluster, open }) {
     const page = await open(cluster.url("topics"));
     await press(page, "Create topic");
