@@ -120,7 +120,7 @@ suite: $(if $(NAME),build,suite-tools)    ## the suite NAME, with OPTIONS for it
 	@set -f; tests/run $(NAME) -- $(OPTIONS)
 
 bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS, BROKERS and PAIRS choose what, who and how often
-	@$(if $(filter security recover verify schemas grow platform drill slow-line tables,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
+	@$(if $(filter security recover verify schemas grow platform drill slow-line tables erasure,$(ROWS)),,tests/bench/run $(if $(ROWS),--rows $(ROWS)) $(if $(BROKERS),--brokers $(BROKERS)) $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out security,$(ROWS)),,tests/bench/security $(if $(PAIRS),--pairs $(PAIRS)))
 	@$(if $(filter-out verify,$(ROWS)),,tests/bench/verify $(OPTIONS))
 	@$(if $(filter-out schemas,$(ROWS)),,tests/bench/schemas $(if $(PAIRS),--pairs $(PAIRS)))
@@ -128,6 +128,7 @@ bench: bench-tools build java    ## this broker and Apache Kafka in turns; ROWS,
 	@$(if $(filter-out drill,$(ROWS)),,tests/bench/drill $(OPTIONS))
 	@$(if $(filter-out slow-line,$(ROWS)),,tests/bench/slow-line)
 	@$(if $(filter-out tables,$(ROWS)),,.ci/install minio && $(if $(PAIRS),PAIRS=$(PAIRS)) tests/bench/tables $(OPTIONS))
+	@$(if $(filter-out erasure,$(ROWS)),,.ci/install minio && $(if $(PAIRS),PAIRS=$(PAIRS)) tests/bench/erasure $(OPTIONS))
 	@$(if $(filter-out grow,$(ROWS)),,tests/bench/grow $(OPTIONS))
 	@$(if $(filter-out platform,$(ROWS)),,tests/bench/platform $(if $(PAIRS),--pairs $(PAIRS)) $(OPTIONS))
 
