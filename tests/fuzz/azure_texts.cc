@@ -16,6 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (const auto versions = azure::parse_blob_versions({data, size}, "k")) {
     for (const auto& version : versions->newest_first) TRIBUTARY_ASSERT(!version.id.empty());
   }
+  (void)azure::parse_old_blobs({data, size});
   TRIBUTARY_ASSERT(
       !azure::explain_error(cloud::Verb::kGet, {400, {}, {data, data + size}}).error.message.empty());
   return 0;

@@ -38,5 +38,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const size_t at = load_be<uint16_t>(data + 1) % file.size();
   std::copy_n(data + 3, std::min(size - 3, file.size() - at), &file[at]);
   (void)formats::read_row_places(file, kLimit, schema::read_file_head, ignore);
+  (void)formats::without_rows(file, "t", kLimit, schema::read_file_head,
+                              [](const formats::RowContent& row) { return row.offset % 2 == 0; });
   return 0;
 }

@@ -16,6 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (const auto versions = gcs::parse_generations({data, size}, "k")) {
     for (const auto& version : versions->newest_first) TRIBUTARY_ASSERT(!version.id.empty());
   }
+  (void)gcs::parse_old_generations({data, size});
   const auto token = cloud::parse_token({200, {}, {data, data + size}}, {}, "");
   TRIBUTARY_ASSERT(!token || token->text.find('\n') == std::string::npos);
   TRIBUTARY_ASSERT(

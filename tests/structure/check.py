@@ -24,7 +24,7 @@ CPP = (".cc", ".h")
 TEXT = CPP + (".py", ".md", ".yaml", ".yml", ".txt", ".cmake", ".sh", ".json", "")
 ASIO_ROOMS = {"admin", "net", "broker", "main"}
 CORE_ROOMS = {"wire", "security", "storage", "quorum", "replica", "control", "coordinator", "group", "txn", "link", "formats", "archive",
-              "reports", "declared", "telemetry", "placement", "share", "schema", "table"}
+              "reports", "declared", "telemetry", "placement", "share", "schema", "table", "erasure"}
 # All threads of a broker share these caches of schemas.
 CORE_WITH_LOCKS = {"include/tributary/schema/store.h", "include/tributary/schema/parse_cache.h"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]', re.M)

@@ -13,7 +13,11 @@ struct ErasureChoice {
   std::vector<std::string> values;
   std::string values_file;  // has one key or value in each line
 };
-Result<std::string> filter_of(const ErasureChoice& choice);
+struct ErasureFilter {
+  std::string text;
+  std::string doubt = {};  // about the values, if they look as if a spreadsheet had changed them
+};
+Result<ErasureFilter> filter_of(const ErasureChoice& choice);
 
 struct ErasureSite {
   std::string name;  // empty: the only cluster

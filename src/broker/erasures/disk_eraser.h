@@ -16,7 +16,7 @@ class DiskEraser {
 
  private:
   ErasureService& service_;
-  Mutex erasing_;
+  Mutex erasing_;  // one erasure at a time
 };
 
 }  // namespace tributary::broker

@@ -10,7 +10,8 @@ ErasurePlace place_of_source(const erasure::Source& source, const Erasure& erasu
   ErasurePlace place{fmt::format("source {} of link {}", source.name.topic, source.name.link)};
   if (!erasure.follows_links) {
     place.give_up(
-        "another cluster has the records too; 'tributary platform erase' erases them in all clusters");
+        "this cluster cannot prove that the source lacks the records; 'tributary platform erase' erases them "
+        "in all clusters");
   } else if (!std::ranges::contains(erasure.links, source.name.link)) {
     place.give_up("it is not in the platform file, and may be Apache Kafka; delete the records there");
   } else if (!std::ranges::contains(erasure.names, source.name.topic)) {

@@ -31,6 +31,7 @@ void ErasureService::start() {
 // The flag of the archive ends the calls to the store.
 void ErasureService::stop() {
   is_stopping_ = true;
+  stops_.notify_all();
   archive.problems.stop();
   archive.cancelled = true;
   if (peers) peers->stop();
@@ -51,7 +52,9 @@ control::ImagePtr ErasureService::image() const {
 }
 
 Status ErasureService::pause(int round) const {
-  if (!is_stopping_) std::this_thread::sleep_for(std::chrono::milliseconds(10 << std::min(round, 5)));
+  Lock lock(mutex_);
+  stops_.wait_for(lock, std::chrono::milliseconds(10 << std::min(round, 5)),
+                  [this] { return is_stopping(); });
   return is_stopping_ ? fail(Errc::kCancelled, "the broker is stopping") : Status();
 }
 

@@ -33,8 +33,8 @@ class ErasureService {
   PartitionService& partitions = archive.links.groups.partitions;
   Node& node = archive.node;
   JobPool pool;
-  // Held while this broker changes the store. After its disks have answered a round, that work has ended.
-  Mutex store_work;
+  // After this broker's disks have answered a round, its work in the store has ended.
+  Mutex store_work;  // held while it changes the store
   std::unique_ptr<SelectorFiles> selectors;
   std::unique_ptr<ErasurePeers> peers;
   std::unique_ptr<DiskEraser> disks;
@@ -45,6 +45,7 @@ class ErasureService {
  private:
   std::atomic<bool> is_stopping_{false};
   mutable Mutex mutex_;
+  mutable ConditionVariable stops_;
   control::ImagePtr image_ GUARDED_BY(mutex_);
 };
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "tributary/base/name_patterns.h"
 #include "tributary/base/text.h"
 #include "tributary/link/aside_topic.h"
 #include "tributary/link/mirror_topic.h"
@@ -19,11 +20,24 @@ struct Copy : Source {
   bool is_replay = false;
 };
 
+// A link that reads its own cluster, as a replay does, has no accounts.
+void add_own_copies(const ClusterTopics& cluster, const link::LinkDefinition& link,
+                    std::vector<Copy>& copies) {
+  for (const link::FlowDefinition& flow : link.flows) {
+    const auto patterns = NamePatterns::compile(flow.topics, flow.exclude);
+    for (const std::string& topic : cluster.names) {
+      if (patterns && patterns->match(topic))
+        copies.push_back({{{link.name, link::destination_of(link, flow, topic), topic}}, &link, true});
+    }
+  }
+}
+
 // A promoted mirror gets no more records, but it has those that it has got.
 std::vector<Copy> copies_into(const ClusterTopics& cluster) {
   const control::ConfigMap* defaults = cluster.image.find_config(control::ResourceType::kBroker, "");
   std::vector<Copy> copies;
   for (const link::LinkDefinition& link : cluster.links) {
+    if (link.cluster_id == cluster.cluster_id) add_own_copies(cluster, link, copies);
     for (const auto& [name, account] : link::LinkAccounts::read(link.name, defaults).topics) {
       if (account.generations.empty()) continue;
       const link::Generation& last = account.generations.back();

@@ -34,6 +34,7 @@ constexpr auto kWorkloads = std::to_array<WorkloadKind>({{{}, run_producers},
                                                          {Feature::kTopicChanges, run_topic_changes},
                                                          {Feature::kSettings, run_settings},
                                                          {Feature::kConsole, run_console},
+                                                         {Feature::kErasures, run_erasures},
                                                          {Feature::kTables, run_tables},
                                                          {Feature::kHourlyFiles, run_hourly_files},
                                                          {Feature::kMirrors, run_mirrors}});
@@ -42,6 +43,8 @@ bool choose(Dice& dice, Feature feature, uint64_t seed) {
   switch (feature) {
     case Feature::kTables:
       return seed % 4 == 1;  // without the dice, so that recorded seeds keep their plans
+    case Feature::kErasures:
+      return seed % 4 != 0;
     case Feature::kIdempotence:
       return !dice.one_in(5);
     case Feature::kTransactions:

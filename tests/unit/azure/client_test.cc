@@ -105,6 +105,19 @@ TEST(Client, AccountWithVersions_KeepsOnlyTheCurrentOne) {
               testing::AllOf(HasSubstr("DELETE "), HasSubstr("/k?versionid=v1 ")));
 }
 
+TEST(Client, OldVersions_AreListedOverAllPages) {
+  const auto page = [](const std::string& name, const std::string& marker) {
+    return answer_text("200 OK", fmt::format(R"(<EnumerationResults><Blobs>
+      <Blob><Name>{}</Name><VersionId>1</VersionId></Blob>
+      <Blob><Name>live</Name><VersionId>2</VersionId><IsCurrentVersion>true</IsCurrentVersion></Blob>
+      <Blob><Name>unversioned</Name></Blob></Blobs><NextMarker>{}</NextMarker></EnumerationResults>)",
+                                             name, marker));
+  };
+  FakeServer store({page("a", "m"), page("b", "")});
+  EXPECT_THAT(Client(options_for(store)).list_old_versions("").value(), testing::ElementsAre("a", "b"));
+  EXPECT_THAT(store.requests().at(1).line(), HasSubstr("marker=m"));
+}
+
 TEST(Client, Refusals_NameTheWayOut) {
   const auto error_after = [](const std::string& answer) {
     FakeServer store({answer});

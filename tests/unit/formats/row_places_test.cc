@@ -64,6 +64,20 @@ Result<std::vector<RowPlace>> places_in(ByteView file, size_t limit = kPlacesLim
   return places;
 }
 
+TEST(RowPlaces, AnyWrittenFile_LosesExactlyTheErasedRows) {
+  for (uint64_t seed = 0; seed < 64; ++seed) {
+    SCOPED_TRACE(seed);
+    PlacedFile file = placed_file(seed, seed < 16 ? 10'000 : 50);
+    const auto is_erased = [&](const RowPlace& row) {
+      return row.offset % static_cast<Offset>(1 + seed % 5) == 0;
+    };
+    const auto rest = without_rows(file.bytes, "t", kPlacesLimit, schema::read_file_head, is_erased);
+    ASSERT_TRUE(rest) << rest.error().message;
+    ASSERT_EQ(rest->has_value(), std::erase_if(file.places, is_erased) > 0);
+    if (*rest) ASSERT_TRUE(places_in(**rest) == file.places);
+  }
+}
+
 TEST(RowPlaces, OfAnyWrittenFile_AreThoseOfItsRecords) {
   for (uint64_t seed = 0; seed < 96; ++seed) {
     const PlacedFile file = placed_file(seed, seed < 48 ? 30'000 : 50);

@@ -47,6 +47,15 @@ TEST(Client, RemoveInAVersionedBucket_DeletesOnlyTheOldGenerationsOfThatObject) 
   EXPECT_EQ(store.requests()[2].line(), "DELETE /storage/v1/b/b/o/k?generation=1 HTTP/1.1");
 }
 
+TEST(Client, OldGenerations_AreListedOverAllPages) {
+  FakeServer store({answer_text("200 OK", R"({"kind": "storage#objects", "nextPageToken": "m", "items": [
+      {"name": "a", "generation": "1", "timeDeleted": "t"}, {"name": "live", "generation": "2"}]})"),
+                    answer_text("200 OK", R"({"kind": "storage#objects", "items": [
+      {"name": "b", "generation": "3", "timeDeleted": "t"}]})")});
+  EXPECT_THAT(client_of(store).list_old_versions("").value(), testing::ElementsAre("a", "b"));
+  EXPECT_THAT(store.requests().at(1).line(), HasSubstr("pageToken=m"));
+}
+
 TEST(Client, BucketWithoutVersions_IsNotAskedAtEachDeletion) {
   FakeServer store({answer_text("204 No Content"), answer_text("200 OK", R"({"kind": "storage#objects"})"),
                     answer_text("204 No Content")});

@@ -26,6 +26,20 @@ TEST(Listing, EncodedKeys_AreDecoded) {
   EXPECT_FALSE(listing->is_complete);
 }
 
+TEST(Listing, OldVersions_ContinueAtBothMarkers) {
+  const auto page = parse_old_versions(as_bytes(R"(<ListVersionsResult>
+  <EncodingType>url</EncodingType><IsTruncated>true</IsTruncated>
+  <NextKeyMarker>b+c</NextKeyMarker><NextVersionIdMarker>v2</NextVersionIdMarker>
+  <Version><Key>a</Key><IsLatest>true</IsLatest></Version>
+  <DeleteMarker><Key>b+c</Key><IsLatest>true</IsLatest></DeleteMarker>
+  <Version><Key>b+c</Key><IsLatest>false</IsLatest></Version></ListVersionsResult>)"));
+  ASSERT_TRUE(page && page->objects.size() == 1);
+  EXPECT_EQ(page->objects[0].key, "b c");
+  const http::Parameters next = versions_query("", page->token);
+  EXPECT_TRUE(std::ranges::contains(next, http::Parameters::value_type{"key-marker", "b c"}));
+  EXPECT_TRUE(std::ranges::contains(next, http::Parameters::value_type{"version-id-marker", "v2"}));
+}
+
 // Some stores ignore the wish for encoded keys.
 TEST(Listing, PlainKeys_StayAsTheyAre) {
   const auto listing = parse_listing(as_bytes(

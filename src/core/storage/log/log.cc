@@ -72,8 +72,8 @@ const LogConfig& Log::config() const { return impl_->config; }
 void Log::set_config(const LogConfig& config, TimestampMs now) {
   impl_->last_now = std::max(impl_->last_now, now);
   impl_->watch_retention(config);
-  impl_->config = config;
-  if (!config.compact_policy) impl_->cancel_cleaning();
+  const bool was_compacted = std::exchange(impl_->config, config).compact_policy;
+  if (was_compacted && !config.compact_policy) impl_->cancel_cleaning();
 }
 
 Offset Log::start_offset() const { return impl_->start_offset; }

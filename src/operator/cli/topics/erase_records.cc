@@ -89,9 +89,13 @@ void print_erasure_proof(Output& out, const ErasureProof& proof, const ErasureOp
 
 Status erase_records(Session& session, std::vector<ErasureSite>& sites, const EraseOptions& options) {
   TRIBUTARY_ASSIGN(const auto wait, parse_duration(options.wait));
-  TRIBUTARY_ASSIGN(const std::string filter, filter_of(options));
-  TRIBUTARY_ASSIGN(const ErasurePlan plan, plan_erasure(session, sites, options.topics, filter));
+  TRIBUTARY_ASSIGN(const ErasureFilter filter, filter_of(options));
+  auto planned = plan_erasure(session, sites, options.topics, filter.text);
+  if (!planned) return fail(planned.error().code, planned.error().message + ". No erasure has begun");
+  ErasurePlan& plan = *planned;
+  if (!filter.doubt.empty()) plan.surprises.insert(plan.surprises.begin(), filter.doubt);
   if (options.dry_run) {
+    if (!filter.doubt.empty()) session.report.warn(filter.doubt);
     show_result(session, plan, options, print_erasure_plan);
     report_unsearched(session, plan);
     return {};

@@ -34,13 +34,27 @@ Result<std::vector<std::string>> read_erased_values(const std::string& path) {
   return values;
 }
 
+// Returns nothing of the values themselves, because scripts log what the command says.
+std::string doubt_about(const std::vector<std::string>& values, const std::string& path) {
+  static const re2::RE2 kChanged(R"(-?\d+\.\d*(?:[Ee][+-]?\d+)?|-?\d+[Ee][+-]\d+|.*[,;].*)");
+  const auto count = std::ranges::count_if(
+      values, [](const std::string& one) { return re2::RE2::FullMatch(one, kChanged); });
+  return count == 0 ? ""
+                    : fmt::format(
+                          "{} of the {} lines in {} look like several columns, or like numbers that a "
+                          "spreadsheet has changed. They match only exactly as they are written",
+                          count, values.size(), path);
+}
+
 // A field may have a number or a text.
-Result<std::string> filter_of_values(const ErasureChoice& choice) {
+Result<ErasureFilter> filter_of_values(const ErasureChoice& choice) {
   static const re2::RE2 kWhole(R"(0|-?[1-9]\d*)");
   std::vector<std::string> values = choice.field.empty() ? choice.keys : choice.values, constants;
+  std::string doubt;
   if (!choice.values_file.empty()) {
     TRIBUTARY_ASSIGN(const auto more, read_erased_values(choice.values_file));
     values.append_range(more);
+    doubt = doubt_about(more, choice.values_file);
   }
   if (values.empty()) return fail(Errc::kInvalidArgument, "--field needs --value or --values-file");
   if (values.size() > kMostErasedValues)
@@ -52,12 +66,12 @@ Result<std::string> filter_of_values(const ErasureChoice& choice) {
   }
   const std::string subject =
       choice.field.empty() ? "key" : fmt::format("json({})", as_filter_text(choice.field));
-  return fmt::format("{} in ({})", subject, fmt::join(constants, ","));
+  return ErasureFilter{fmt::format("{} in ({})", subject, fmt::join(constants, ",")), doubt};
 }
 
 }  // namespace
 
-Result<std::string> filter_of(const ErasureChoice& choice) {
+Result<ErasureFilter> filter_of(const ErasureChoice& choice) {
   const bool has_field = !choice.field.empty(),
              has_keys = !choice.keys.empty() || (!has_field && !choice.values_file.empty());
   if (int{!choice.filter.empty()} + int{has_keys} + int{has_field} != 1 ||
@@ -67,9 +81,10 @@ Result<std::string> filter_of(const ErasureChoice& choice) {
                 "--value or --values-file");
   if (has_field && !choice.field.starts_with('/'))
     return fail(Errc::kInvalidArgument, "--field takes a JSON pointer, such as /customer or /customer/id");
-  TRIBUTARY_ASSIGN(std::string filter, choice.filter.empty() ? filter_of_values(choice) : choice.filter);
-  if (!is_utf8(filter)) return fail(Errc::kInvalidArgument, "the filter, a key or a value is not UTF-8");
-  TRIBUTARY_TRY(link::Filter::compile(filter, reports::kLongestErasureFilter));
+  TRIBUTARY_ASSIGN(ErasureFilter filter,
+                   choice.filter.empty() ? filter_of_values(choice) : ErasureFilter{choice.filter});
+  if (!is_utf8(filter.text)) return fail(Errc::kInvalidArgument, "the filter, a key or a value is not UTF-8");
+  TRIBUTARY_TRY(link::Filter::compile(filter.text, reports::kLongestErasureFilter));
   return filter;
 }
 

@@ -33,6 +33,7 @@ void remove_files(const Node& node, const Words& paths) {
 
 void empty_disk(const Scene& at, Node& node, const Node::Backup&) { node.erase(some_disks(at, node)); }
 void restored_copy(const Scene& at, Node& node, const Node::Backup& earlier) {
+  ++at.day.snapshots_put_back;
   node.restore(earlier, some_disks(at, node));
 }
 

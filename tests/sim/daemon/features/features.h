@@ -25,6 +25,7 @@ Work run_settings(Day& day);
 Work run_console(Day& day);
 Work run_hourly_files(Day& day);
 Work run_tables(Day& day);
+Work run_erasures(Day& day);
 
 // Runs `work` as a process, and again whenever it ends or is killed, until `is_wanted` is false.
 os::Thread& keep_client_running(Day& day, const std::string& name, const bool& is_wanted,

@@ -142,6 +142,7 @@ const std::vector<Question> kQuestions = {
     {"/v1/archive", Feature::kRestores},
     {"/v1/archive/topics", Feature::kRestores},
     {"/v1/tables", Feature::kRestores},
+    {"/v1/erasures", Feature::kErasures},
 };
 
 class Console final : public Workload {

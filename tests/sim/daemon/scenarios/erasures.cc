@@ -1,6 +1,7 @@
 // An erasure takes one customer's records from every disk and every object, and leaves all others. Its proof
 // waits for what it cannot reach.
 #include "scenarios/archived.h"
+#include "scenarios/failed_over.h"
 #include "unit/table/table_reader.h"
 
 namespace tributary::sim::daemon::erasures {
@@ -18,7 +19,7 @@ Words orders(int from, int until, bool with_customer = true) {
   return values;
 }
 
-void produce_plain(const Site& site, const std::string& topic, const Words& values, int partition = 0) {
+void produce_plain(const Operator& site, const std::string& topic, const Words& values, int partition = 0) {
   site.feed(fmt::format("{}\n", fmt::join(values, "\n"))).tool("produce {} -p {} -z none", topic, partition);
 }
 
@@ -185,6 +186,26 @@ void deleted_topics_and_copies(Site& site) {
   expect_no_trace(site);
 }
 
+void target_of_a_replay(Site& site) {
+  site.form();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 50));
+  site.tool("replay orders --into again --name again");
+  EVENTUALLY(has(site.tool("topic list"), "again"));
+  site.expect_records("again", orders(0, 50));
+  expect_state(site, erase(site), "done");
+  site.expect_records("again", orders(0, 50, false));
+  expect_no_trace(site);
+}
+
+void changed_values_need_a_second_confirmation(Site& site) {
+  site.form();
+  site.tool("topic create orders -p 1");
+  std::ofstream("ids.txt") << "4200\r\n4.201E+03\r\n4202.0\r\n4203;\r\n12e34\r\n";
+  EXPECT(says(site.attempt("topic erase orders --values-file ids.txt --no-confirm"), 1,
+              {"3 of the 5 lines", "--force"}));
+}
+
 void earlier_value_of_a_key_does_not_return(Site& site) {
   use_bucket(site, "orders");
   site.form();
@@ -225,11 +246,68 @@ void what_stays_is_named(Site& site) {
   site.expect_records("orders", orders(0, 10, false));
 }
 
+std::string erase_everywhere(const Platform& platform) {
+  return platform
+      .run("erase",
+           R"(orders bids --filter 'contains("secret")' --no-confirm --force --wait 0s --output json)")
+      .json()["id"];
+}
+
+// It goes down right after the order, with records that the centre has not copied yet.
+void region_is_down_for_a_day(Site& site) {
+  Platform platform(site);
+  platform.use_archive("bids");
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  for (const char* topic : {"orders", "bids"}) produce_plain(eu, topic, orders(0, 20));
+  EVENTUALLY(platform.values("central", "bids").size() == 20);
+  centre.tool("link pause eu");
+  for (const char* topic : {"orders", "bids"}) produce_plain(eu, topic, orders(20, 40));
+  const std::string id = erase_everywhere(platform);
+  site.kill(Platform::nodes("eu"));
+  centre.tool("link resume eu");
+  EVENTUALLY(platform.values("central", "bids") == sorted(orders(0, 20, false)));
+  for (Node* node : site.cluster.nodes) node->machine.wall_offset += 24 * kHour;
+  os::sleep(3 * kMinute);
+  EXPECT(says(platform.run("erasure", id), 1, {"pending"}));
+  platform.deploy("central");
+  platform.start("eu");
+  WITHIN(5 * kMinute, platform.run("erasure", id).code == 0);
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+  for (const char* topic : {"eu.orders", "bids"})
+    EXPECT(platform.values("central", topic) == sorted(orders(0, 40, false)));
+  EVENTUALLY(platform.run("verify", "--deep"));
+
+  platform.wait_until_archived("eu");
+  platform.start_empty("eu");
+  EVENTUALLY(platform.run("recover", "eu"));
+  EXPECT(platform.values("eu", "orders") == sorted(orders(0, 40, false)));
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+}
+
+void records_that_a_failback_has_saved(Site& site) {
+  Platform platform(site);
+  fail_over_orders(platform);
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  produce_plain(eu, "orders", orders(0, 10));
+  produce_plain(centre, "eu.orders", orders(10, 20));
+  EVENTUALLY(platform.run("failback", "eu"));
+  EXPECT(platform.values("eu", "orders.saved-1") == sorted(orders(0, 10)));
+  const std::string id = erase_everywhere(platform);
+  WITHIN(5 * kMinute, platform.run("erasure", id).code == 0);
+  EXPECT(platform.values("eu", "orders.saved-1") == sorted(orders(0, 10, false)));
+  EXPECT(platform.values("eu", "orders").size() == 11 &&
+         platform.values("eu", "orders") == platform.values("central", "eu.orders"));
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+}
+
 const Subject kSubject("erasures",
                        {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay),
                         SCENARIO(proof_waits_for_a_broker), SCENARIO(cancelling_deletes_the_filter),
                         SCENARIO(archive_files_and_table), SCENARIO(deleted_topics_and_copies),
-                        SCENARIO(earlier_value_of_a_key_does_not_return), SCENARIO(what_stays_is_named)});
+                        SCENARIO(earlier_value_of_a_key_does_not_return), SCENARIO(what_stays_is_named),
+                        SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
+                        SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::erasures

@@ -83,6 +83,7 @@ class Day {
   Ends settled;            // all readers have come this far
   bool has_failed_over =
       false;  // so the region has records that the centre lacks, until a failback cuts them
+  int snapshots_put_back = 0;
   std::vector<os::Process*> clients;
 
  private:

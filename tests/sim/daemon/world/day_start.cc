@@ -51,11 +51,13 @@ void Day::configure(Cluster& cluster) {
     settings["log.retention.ms"] = &cluster == &region ? "2592000000" : "20000";
   if (!plan.features.has_archive()) return;
   settings["tributary.archive.s3.bucket"] = "archive";
-  settings["tributary.archive.topics"] = "orders,table,clicks,history,brief,doomed,__consumer_offsets";
+  settings["tributary.archive.topics"] =
+      "orders,table,clicks,history,customers,brief,doomed,__consumer_offsets";
   if (!has(Feature::kDefaultTimes))
     settings["tributary.archive.interval.ms"] = std::to_string(archive_interval / kMillisecond);
   if (has(Feature::kTables)) settings["tributary.table.snapshot.retention.ms"] = "60000";
-  if (has(Feature::kHourlyFiles)) settings["tributary.archive.hourly.topics"] = "orders,table,clicks,history";
+  if (has(Feature::kHourlyFiles))
+    settings["tributary.archive.hourly.topics"] = "orders,table,clicks,history,customers";
 }
 
 // The steps of docs/operate/clusters.md, "Turn a single broker into a cluster".

@@ -29,6 +29,7 @@ enum class Feature : uint8_t {
   kSchemas,
   kShareGroup,
   kTables,
+  kErasures,
   kDefaultTimes,  // retention and uploads every five minutes; otherwise every few seconds
   // These are chores, which the operator does while a fault happens.
   kReplays,
@@ -40,34 +41,12 @@ enum class Feature : uint8_t {
   kConsole,
 };
 
-inline constexpr auto kFeatureNames = std::to_array<std::string_view>({"tls",
-                                                                       "idempotence",
-                                                                       "transactions",
-                                                                       "classic-groups",
-                                                                       "consumer-groups",
-                                                                       "streams-groups",
-                                                                       "compaction",
-                                                                       "retention",
-                                                                       "tiering",
-                                                                       "mirrors",
-                                                                       "gatherings",
-                                                                       "hourly-files",
-                                                                       "two-disks",
-                                                                       "no-node-ids",
-                                                                       "moving-shards",
-                                                                       "flush",
-                                                                       "odd-clients",
-                                                                       "schemas",
-                                                                       "share-group",
-                                                                       "tables",
-                                                                       "default-times",
-                                                                       "replays",
-                                                                       "restores",
-                                                                       "moves",
-                                                                       "more-partitions",
-                                                                       "topic-changes",
-                                                                       "settings",
-                                                                       "console"});
+inline constexpr auto kFeatureNames = std::to_array<std::string_view>(
+    {"tls",         "idempotence",     "transactions",  "classic-groups", "consumer-groups", "streams-groups",
+     "compaction",  "retention",       "tiering",       "mirrors",        "gatherings",      "hourly-files",
+     "two-disks",   "no-node-ids",     "moving-shards", "flush",          "odd-clients",     "schemas",
+     "share-group", "tables",          "erasures",      "default-times",  "replays",         "restores",
+     "moves",       "more-partitions", "topic-changes", "settings",       "console"});
 
 struct Features : std::bitset<kFeatureNames.size()> {
   bool has(Feature feature) const { return test(static_cast<size_t>(feature)); }
