@@ -3,14 +3,15 @@
 #include <algorithm>
 #include <cstring>
 
-#include <algorithm>
-
 #include "record_writer.h"
 #include "tributary/wire/batch_layout.h"
 
 namespace tributary::wire {
 
 namespace {
+
+// Among the attributes. Kafka's format leaves it unused, and its cleaner clears it too.
+constexpr int16_t kErasedBit = 0x4000;
 
 // The header is in `out` from `start` on, and the records follow it.
 void seal(std::vector<uint8_t>& out, size_t start) {
@@ -47,10 +48,9 @@ Status rewrite_batch(const BatchView& batch, std::span<const RecordView> kept,
     TRIBUTARY_TRY(compress(static_cast<Codec>(batch.codec_id()), plain, out));
   }
   uint8_t* at = out.data() + start;
-  if (horizon) {
-    store_be(at + kAttributesAt, static_cast<int16_t>(batch.attributes() | kHorizonBit));
-    store_be(at + kBaseTimestampAt, *horizon);
-  }
+  store_be(at + kAttributesAt,
+           static_cast<int16_t>((batch.attributes() & ~kErasedBit) | (horizon ? kHorizonBit : 0)));
+  if (horizon) store_be(at + kBaseTimestampAt, *horizon);
   store_be(at + kMaxTimestampAt, largest_timestamp(batch, kept));
   store_be(at + kCountAt, static_cast<int32_t>(kept.size()));
   seal(out, start);
@@ -62,10 +62,26 @@ void write_empty_batch(const BatchView& batch, std::vector<uint8_t>& out) {
   const ByteView header = batch.bytes().first(kBatchHeaderSize);
   out.insert(out.end(), header.begin(), header.end());
   uint8_t* at = out.data() + start;
-  store_be(at + kAttributesAt, static_cast<int16_t>(batch.attributes() & ~(kCodecBits | kHorizonBit)));
+  store_be(at + kAttributesAt,
+           static_cast<int16_t>(batch.attributes() & ~(kCodecBits | kHorizonBit | kErasedBit)));
   store_be(at + kBaseTimestampAt, batch.max_timestamp());
   store_be(at + kCountAt, int32_t{0});
   seal(out, start);
+}
+
+Status erase_from_batch(const BatchView& batch, std::span<const RecordView> kept, std::vector<uint8_t>& out) {
+  const size_t start = out.size();
+  if (kept.empty()) write_empty_batch(batch, out);
+  if (!kept.empty()) TRIBUTARY_TRY(rewrite_batch(batch, kept, std::nullopt, out));
+  if (!is_whole(batch)) return {};
+  uint8_t* attributes = out.data() + start + kAttributesAt;
+  store_be(attributes, static_cast<int16_t>(load_be<int16_t>(attributes) | kErasedBit));
+  seal(out, start);
+  return {};
+}
+
+bool is_whole(const BatchView& batch) {
+  return batch.record_count() > batch.last_offset_delta() || (batch.attributes() & kErasedBit) != 0;
 }
 
 void write_gap(Offset first, Offset last, LeaderEpoch epoch, std::vector<uint8_t>& out,

@@ -9,6 +9,8 @@
 namespace tributary::reports {
 
 inline constexpr size_t kLongestErasureFilter = 16 << 20;
+// A cluster that lacks an erasure so long after another has got it was down, and will never get it.
+inline constexpr TimestampMs kLongestErasureOrderMs = 120'000;
 
 // One kind of copy of a topic's records, such as the logs on one broker.
 struct ErasurePlace {
@@ -25,6 +27,10 @@ struct ErasurePlace {
   }
   void give_up(std::string reason) {
     if (state == kDone) state = kImpossible, why = std::move(reason);
+  }
+  void note_missed_order(TimestampMs age_ms) {
+    std::string reason = "its cluster has not got this erasure; repeat 'tributary platform erase'";
+    age_ms > kLongestErasureOrderMs ? give_up(std::move(reason)) : hold(std::move(reason));
   }
   void fields(auto& f) {
     f("name", name, "state", state, "why", why);

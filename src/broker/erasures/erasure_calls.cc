@@ -176,16 +176,21 @@ class ErasureCaller {
     return fail(Errc::kBusy, "the broker has restarted");
   }
 
+  bool is_hidden(const Erasure& one) const {
+    return !access_.allows(AclOperation::kDescribe, AclResource::topic(one.topic));
+  }
+
   Result<ErasureReply> status() const {
     ErasureReply reply{.erasures = erasure::read_erasures(image_, call_.erasure.id)};
-    const auto is_hidden = [this](const Erasure& one) {
-      return !access_.allows(AclOperation::kDescribe, AclResource::topic(one.topic));
-    };
     // A part of a proof must not pass for the whole.
     for (Erasure& one : reply.erasures) {
       if (!is_hidden(one)) continue;
-      one = {.id = one.id, .topic = "(hidden)", .begun_ms = one.begun_ms};
-      one.places.emplace_back("all").hold("to see this topic's erasure, you need DESCRIBE on it");
+      one = {.id = one.id,
+             .topic = "(hidden)",
+             .begun_ms = one.begun_ms,
+             .ended_ms = one.ended_ms,
+             .step = one.step};
+      one.places.emplace_back("all places").give_up("to see this topic's erasure, you need DESCRIBE on it");
     }
     return reply;
   }
@@ -228,9 +233,13 @@ class ErasureCaller {
 
   Result<ErasureReply> cancel() {
     TRIBUTARY_TRY(check_id(call_.erasure.id));
-    for (const Erasure& one : erasure::read_erasures(image_, call_.erasure.id))
+    const std::vector<Erasure> parts = erasure::read_erasures(image_, call_.erasure.id);
+    for (const Erasure& one : parts) {
+      if (is_hidden(one)) return fail(Errc::kDenied, "you need DESCRIBE on all topics of this erasure");
       TRIBUTARY_TRY(check_erasable(access_, one.topic));
-    if (erasure::read_erasures(image_, call_.erasure.id).empty()) return ErasureReply();
+    }
+    const auto has_ended = [](const Erasure& one) { return one.step == Erasure::kEnded; };
+    if (std::ranges::all_of(parts, has_ended)) return ErasureReply{.erasures = parts};
     AuditLog::note_changes(&caller_, client_id_, {"cancelled erasure " + call_.erasure.id});
     return run(*service_.for_clients, cancel_erasure);
   }

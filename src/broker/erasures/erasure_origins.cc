@@ -27,9 +27,7 @@ void check_source(ErasureService& service, const erasure::Source& source, const 
   if (!there) return place.hold(there.error().message);
   const auto own = std::ranges::find(*there, source.name.topic, &Erasure::topic);
   if (own == there->end()) {
-    if (!source.is_gone)
-      place.hold(fmt::format(
-          "its cluster has not got the erasure; repeat 'tributary platform erase' with --id {}", erasure.id));
+    if (!source.is_gone) place.note_missed_order(service.node.clock.wall_ms() - erasure.begun_ms);
   } else if (own->is_cancelled) {
     place.give_up("the erasure was cancelled there");
   } else if (own->step == Erasure::kErasing) {
@@ -45,7 +43,8 @@ void check_copies(const std::string& link, const std::vector<reports::ErasureCop
     const std::string name = fmt::format("{}/{}", link, copy.name);
     const bool is_new = copy.source_end >= 0 && goals.try_emplace(name, copy.source_end).second;
     if (is_new || copy.source_end < 0 || copy.position < std::min(goals[name], copy.source_end))
-      place.hold(fmt::format("the link has to catch up with {}", copy.name));
+      place.hold(fmt::format("the link has to catch up with {}; after a failover, that needs the failback",
+                             copy.name));
   }
 }
 

@@ -35,6 +35,22 @@ std::vector<NodeId> unfenced_brokers(const control::Image& image) {
   return ids;
 }
 
+// A broker that was not done stays in the proof, even if it is decommissioned.
+void keep_unfinished_brokers(std::vector<ErasurePlace>& places, const std::vector<ErasurePlace>& earlier,
+                             const control::Image& image, bool has_asked) {
+  for (const ErasurePlace& before : earlier) {
+    if (before.state == ErasurePlace::kDone || !before.name.starts_with("broker ") ||
+        std::ranges::contains(places, before.name, &ErasurePlace::name))
+      continue;
+    if (!std::ranges::contains(image.brokers() | std::views::keys, before.name, place_of_broker)) {
+      places.emplace_back(before.name)
+          .give_up("it has left the cluster; wipe its disks, and repeat the erasure");
+    } else if (!has_asked) {
+      places.emplace_back(before.name).hold(before.why);
+    }
+  }
+}
+
 // A place that has nothing left, such as a dropped table, still says what was erased there.
 std::vector<ErasurePlace> with_earlier_counts(std::vector<ErasurePlace> places,
                                               const std::vector<ErasurePlace>& earlier) {
@@ -154,6 +170,7 @@ Status ErasureRounds::advance(Erasure& erasure, Memory& memory) {
     const Status ran = run_round(erasure, memory, places);
     if (!ran && ran.error().code == Errc::kCancelled) return ran;
     if (!ran) places.emplace_back("coordinator").hold(ran.error().message);
+    keep_unfinished_brokers(places, erasure.places, *service_.image(), ran.has_value());
     erasure.places = with_earlier_counts(std::move(places), erasure.places);
     if (!has_pending(erasure.places)) erasure.step = Erasure::kClosing;
   }

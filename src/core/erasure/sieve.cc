@@ -117,9 +117,7 @@ Result<bool> Sieve::sift(int32_t partition, Offset end, const wire::BatchView& b
   if (!records.at_end())
     return fail(Errc::kCorruption, fmt::format("the batch at offset {} is malformed", batch.base_offset()));
   if (std::ssize(kept_) == batch.record_count()) return false;
-  if (rest != nullptr && kept_.empty()) wire::write_empty_batch(batch, *rest);
-  if (rest != nullptr && !kept_.empty())
-    TRIBUTARY_TRY(wire::rewrite_batch(batch, kept_, std::nullopt, *rest));
+  if (rest != nullptr) TRIBUTARY_TRY(wire::erase_from_batch(batch, kept_, *rest));
   return true;
 }
 

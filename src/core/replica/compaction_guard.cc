@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/own_tags.h"
 
 namespace tributary::replica {
@@ -20,7 +21,7 @@ std::optional<Offset> first_missing_offset(ByteView batches, Offset from) {
   while (const auto batch = wire::BatchView::parse(batches)) {
     batches = batches.subspan(batch->size());
     if (batch->last_offset() < from) continue;
-    if (batch->base_offset() > from || batch->record_count() <= batch->last_offset_delta()) return from;
+    if (batch->base_offset() > from || !wire::is_whole(*batch)) return from;
     from = std::max(from, batch->next_offset());  // damaged offsets can wrap around
   }
   return std::nullopt;

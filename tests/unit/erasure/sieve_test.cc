@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/inflated.h"
 
 namespace tributary::erasure {
@@ -68,6 +69,10 @@ TEST(Sieve, AnyBatch_LosesExactlyTheMatchesBelowTheEnd) {
     ASSERT_TRUE(identity_of(sifted) == identity_of(batch));
     ASSERT_TRUE(records_in(sifted) == others);
     ASSERT_FALSE(sieve->sift(0, end, sifted, nullptr).value());
+    ASSERT_TRUE(wire::is_whole(sifted));
+    std::vector<uint8_t> compacted;
+    wire::write_empty_batch(sifted, compacted);
+    ASSERT_FALSE(wire::is_whole(wire::BatchView::parse(compacted).value()));
   }
 }
 

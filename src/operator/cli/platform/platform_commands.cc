@@ -129,8 +129,6 @@ void add_platform_erase(CLI::App& platform, Session& session) {
   erase.add_option("--secrets", options.secrets, "Authenticate as admin with the secrets in this directory")
       ->type_name("DIR");
   add_erase_options(erase, session, options);
-  erase.add_option("--id", options.id, "Give this erasure to the clusters that were down when it began")
-      ->type_name("ID");
   CLI::App& status = *platform.add_subcommand(
       "erasure", "Show each place of an erasure in all clusters; fail unless all are done");
   auto& shown = bind(status, session, platform_erasure);

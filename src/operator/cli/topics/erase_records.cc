@@ -103,7 +103,7 @@ Status erase_records(Session& session, std::vector<ErasureSite>& sites, const Er
   if (!session.out.json()) print_erasure_plan(session.out, plan, options);
   session.out.flush();
   TRIBUTARY_TRY(confirm_erasure(session, plan, options));
-  const std::string id = options.id.empty() ? new_erasure_id() : options.id;
+  const std::string id = new_erasure_id();
   if (const Status begun = begin_erasure(sites, plan, id); !begun)
     return fail(begun.error().code,
                 fmt::format("{}; 'tributary erasure status {}' shows whether it has begun",
@@ -114,8 +114,7 @@ Status erase_records(Session& session, std::vector<ErasureSite>& sites, const Er
   TRIBUTARY_ASSIGN(const ErasureProof proof,
                    prove_erasure(session, sites, id, is_whole ? wait : wait.zero()));
   if (!is_whole)
-    session.report.warn_last(
-        fmt::format("when all clusters answer again, repeat this command with --id {}", id));
+    session.report.warn_last("a cluster has not got the erasure; repeat this command when all answer again");
   if (!session.out.json()) session.out.print("\n");
   show_result(session, proof, ErasureOptions(), print_erasure_proof);
   return {};

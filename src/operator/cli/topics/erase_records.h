@@ -9,7 +9,6 @@ struct EraseOptions : ops::ErasureChoice {
   std::vector<std::string> topics;
   bool dry_run = false, force = false;
   std::string wait = "10m";
-  std::string id;  // of an erasure that some clusters have got already
 };
 void add_erase_options(CLI::App& command, Session& session, EraseOptions& options);
 // Searches, shows what it has found, asks, and waits for the proof.

@@ -98,7 +98,7 @@ Status find_erased_topics(std::vector<ErasureSite>& sites, ErasurePlan& plan) {
 }
 
 ErasureRow row_of_fault(const ErasureSite& site) {
-  ErasureRow row{site.name, "", {"all"}};
+  ErasureRow row{site.name, "", {"all places"}};
   row.place.hold("the cluster does not answer: " + site.fault->message);
   return row;
 }
@@ -135,7 +135,7 @@ void add_erasure(ErasureProof& proof, const std::string& cluster, const Erasure&
   for (const ErasurePlace& place : erasure.places) proof.rows.push_back({cluster, erasure.topic, place});
   const bool shows_why = std::ranges::contains(erasure.places, ErasurePlace::kPending, &ErasurePlace::state);
   if (erasure.places.empty()) {
-    proof.rows.emplace_back(cluster, erasure.topic, ErasurePlace{"all"})
+    proof.rows.emplace_back(cluster, erasure.topic, ErasurePlace{"all places"})
         .place.hold("the first round has not ended");
   } else if (erasure.state() == ErasurePlace::kPending && !shows_why) {
     proof.rows.emplace_back(cluster, erasure.topic, ErasurePlace{"filter"})
@@ -144,18 +144,19 @@ void add_erasure(ErasureProof& proof, const std::string& cluster, const Erasure&
 }
 
 // A cluster of a platform has no part in an erasure only if it has none of its topics.
-Status check_left_out(ErasureSite& site, const std::vector<std::string>& names, ErasureProof& proof) {
+Status check_left_out(ErasureSite& site, const std::vector<std::string>& names, TimestampMs now,
+                      ErasureProof& proof) {
   TRIBUTARY_ASSIGN(const auto reply, call_site(site, call_about(ErasureCall::kTopics, site, names)));
   for (const reports::ErasureSelector& one : reply.value_or(ErasureReply()).selectors) {
-    proof.state = ErasurePlace::kPending;
-    proof.rows.emplace_back(site.name, one.topic, ErasurePlace{"all"})
-        .place.hold(fmt::format(
-            "the cluster has not got the erasure; repeat 'tributary platform erase' with --id {}", proof.id));
+    ErasurePlace& place = proof.rows.emplace_back(site.name, one.topic, ErasurePlace{"all places"}).place;
+    place.note_missed_order(now - proof.begun_ms);
+    if (place.state == ErasurePlace::kPending) proof.state = ErasurePlace::kPending;
+    if (proof.state == ErasurePlace::kDone) proof.state = "incomplete";
   }
   return {};
 }
 
-Result<ErasureProof> read_proof(std::vector<ErasureSite>& sites, const std::string& id) {
+Result<ErasureProof> read_proof(std::vector<ErasureSite>& sites, const std::string& id, TimestampMs now) {
   ErasureProof proof{id, "", "", 0, 0, {}};
   std::vector<std::string> names;
   std::vector<ErasureSite*> left_out;
@@ -172,7 +173,7 @@ Result<ErasureProof> read_proof(std::vector<ErasureSite>& sites, const std::stri
     if (reply && !has_it) left_out.push_back(&site);
   }
   for (ErasureSite* site : left_out)
-    if (!names.empty()) TRIBUTARY_TRY(check_left_out(*site, names, proof));
+    if (!names.empty()) TRIBUTARY_TRY(check_left_out(*site, names, now, proof));
   for (const ErasureSite& site : sites)
     if (site.fault) proof.state = ErasurePlace::kPending, proof.rows.push_back(row_of_fault(site));
   if (proof.state == ErasurePlace::kPending) proof.ended_ms = 0;
@@ -284,7 +285,7 @@ Result<ErasureProof> prove_erasure(Session& session, std::vector<ErasureSite>& s
   WaitNotes notes(session.report);
   ErasureProof proof;
   for (bool waits = true; waits;) {
-    TRIBUTARY_ASSIGN(proof, read_proof(sites, id));
+    TRIBUTARY_ASSIGN(proof, read_proof(sites, id, session.now()));
     const auto pending = std::ranges::find(proof.rows, ErasurePlace::kPending,
                                            [](const ErasureRow& row) { return row.place.state; });
     waits = proof.state.empty() ? Cluster::pause(known_by)

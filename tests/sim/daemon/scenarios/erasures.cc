@@ -301,11 +301,78 @@ void records_that_a_failback_has_saved(Site& site) {
   expect_no_trace(site, {1, 2, 3, 4, 5, 6});
 }
 
+// After a restart, a log no longer knows whether compaction has removed tombstones.
+void link_copies_on_through_erased_batches(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  produce_plain(eu, "orders", orders(0, 10));
+  EVENTUALLY(platform.at("central").attempt("topic describe eu.orders"));
+  EVENTUALLY(platform.values("central", "eu.orders").size() == 10);
+  site.kill(Platform::nodes("central"));
+  produce_plain(eu, "orders", orders(10, 20));
+  const std::string missed = erase_everywhere(platform);
+  EVENTUALLY(eu.attempt("erasure status {}", missed));
+  platform.deploy("eu");
+  platform.start("central");
+  EVENTUALLY(platform.values("central", "eu.orders").size() == 19);
+  for (const int node : Platform::nodes("central")) EXPECT(!has(site.log(node), "copies them again"));
+  WITHIN(3 * kMinute, says(platform.run("erasure", missed), 1) &&
+                          has(platform.run("erasure", missed).output, "incomplete"));
+  const std::string id = erase_everywhere(platform);
+  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+}
+
+void failback_copies_nothing_twice(Site& site) {
+  Platform platform(site);
+  platform.cluster("central")["topics"]["all"] = {{"partitions", 1}};
+  platform.link()["flows"].push_back(
+      {{"name", "all"}, {"topics", "orders"}, {"mode", "gather"}, {"into", "all"}});
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  produce_plain(eu, "orders", orders(0, 10));
+  EVENTUALLY(centre.attempt("topic describe eu.orders"));
+  EVENTUALLY(platform.values("central", "eu.orders").size() == 10 &&
+             platform.values("central", "all").size() == 10);
+  site.kill(Platform::nodes("eu"));
+  EVENTUALLY(platform.run("failover", "eu"));
+  produce_plain(centre, "eu.orders", orders(10, 20));
+  erase_everywhere(platform);
+  EVENTUALLY(platform.values("central", "eu.orders").size() == 18);
+  platform.deploy_unhealthy("central");
+  platform.start("eu");
+  EVENTUALLY(platform.run("failback", "eu"));
+  const std::string id = erase_everywhere(platform);
+  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  EXPECT(platform.values("central", "all") == sorted(orders(0, 20, false)));
+  EXPECT(platform.values("eu", "orders") == sorted(orders(0, 20, false)));
+  EVENTUALLY(platform.run("verify", "--deep"));
+}
+
+void decommissioned_broker_stays_in_the_proof(Site& site) {
+  site.separate({1}, {2, 3, 4, 5});
+  site.form({1, 2, 3, 4, 5});
+  site.tool("topic create orders -p 4");
+  produce_plain(site, "orders", orders(0, 10));
+  site.kill({5});
+  EVENTUALLY(site.broker(5).state == "OFFLINE");
+  const std::string id = erase(site);
+  EVENTUALLY(has(site.attempt("erasure status {}", id).errors, "broker 5"));
+  site.tool("broker decommission 5 --wait");
+  expect_state(site, id, "incomplete");
+  EXPECT(says(site.attempt("erasure status {}", id), 1, {"broker 5", "wipe its disks"}));
+  expect_state(site, erase(site), "done");
+}
+
 const Subject kSubject("erasures",
                        {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay),
                         SCENARIO(proof_waits_for_a_broker), SCENARIO(cancelling_deletes_the_filter),
                         SCENARIO(archive_files_and_table), SCENARIO(deleted_topics_and_copies),
                         SCENARIO(earlier_value_of_a_key_does_not_return), SCENARIO(what_stays_is_named),
+                        SCENARIO(link_copies_on_through_erased_batches),
+                        SCENARIO(failback_copies_nothing_twice),
+                        SCENARIO(decommissioned_broker_stays_in_the_proof),
                         SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
                         SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
 
