@@ -2,6 +2,7 @@
 // (link/failback.h). These operations submit what is missing and wait, so they can be interrupted and
 // repeated.
 #pragma once
+#include "tributary/link/definition.h"
 #include "tributary/ops/session.h"
 
 namespace tributary::ops {
@@ -13,6 +14,7 @@ struct RegionMove {
     std::string id;
   };
   Side region, central;
+  link::LinkDefinition way_in;  // the link from the region, as the platform file has it
   bool dry_run = false;
   bool handover = false;  // of a failover: the region runs, and nothing may be left behind
   bool force = false;     // of a failback; see LinkFailbackOptions

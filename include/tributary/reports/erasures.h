@@ -29,7 +29,8 @@ struct ErasurePlace {
     if (state == kDone) state = kImpossible, why = std::move(reason);
   }
   void note_missed_order(TimestampMs age_ms) {
-    std::string reason = "its cluster has not got this erasure; repeat 'tributary platform erase'";
+    std::string reason =
+        "its cluster has not got this erasure; if it was down, repeat 'tributary platform erase'";
     age_ms > kLongestErasureOrderMs ? give_up(std::move(reason)) : hold(std::move(reason));
   }
   void fields(auto& f) {
@@ -54,6 +55,7 @@ struct Erasure {
   bool follows_links = false;
   std::vector<std::string> links = {};  // whose sources have got the same erasure
   std::vector<ErasurePlace> places = {};
+  int64_t clean_passes = 0;  // see ErasureSelector::passes
 
   std::string_view state() const {
     if (is_cancelled) return "cancelled";
@@ -66,6 +68,7 @@ struct Erasure {
       step);
     f("cancelled", is_cancelled, "names", names, "follows_links", follows_links, "links", links, "places",
       places);
+    f("clean_passes", clean_passes);
   }
 };
 
@@ -90,10 +93,14 @@ struct ErasureSelector {
   std::vector<ErasedKey> keys = {};
   int64_t revision = 0;   // grows with each search
   bool is_final = false;  // no earlier record can arrive from an origin or over a link any more
+  // The ends include the records that were this many copy steps away. Once they are erased, `clean_passes` is
+  // one more.
+  int64_t passes = 0;
 
   void fields(auto& f) {
     f("topic", topic, "origins", origins, "letters_of", letters_of, "id", id, "filter", filter);
-    f("topic_id", topic_id, "ends", ends, "keys", keys, "revision", revision, "final", is_final);
+    f("topic_id", topic_id, "ends", ends, "keys", keys, "revision", revision, "final", is_final, "passes",
+      passes);
   }
 };
 

@@ -20,8 +20,23 @@ ErasurePlace place_of_source(const erasure::Source& source, const Erasure& erasu
   return place;
 }
 
-void check_source(ErasureService& service, const erasure::Source& source, const Erasure& erasure,
-                  ErasurePlace& place) {
+// Decides whether a topic may take its next pass.
+struct Pass {
+  const Erasure& erasure;
+  int64_t taken = 0;
+  bool have_all_ended = true;
+
+  bool waits_for(const Erasure& origin) {
+    if (origin.step != Erasure::kErasing) return false;
+    have_all_ended = false;
+    return !erasure.follows_links || origin.clean_passes <= taken;
+  }
+  // A record comes to each cluster once, and may be copied within it.
+  bool is_last() const { return have_all_ended || taken + 1 >= 2 * std::ssize(erasure.links); }
+};
+
+void check_source(ErasureService& service, const erasure::Source& source, Pass& pass, ErasurePlace& place) {
+  const Erasure& erasure = pass.erasure;
   const auto there = service.peers->ask_source(source.name.link, erasure.id);
   if (!there && there.error().code == Errc::kUnsupported) return place.give_up(there.error().message);
   if (!there) return place.hold(there.error().message);
@@ -30,7 +45,7 @@ void check_source(ErasureService& service, const erasure::Source& source, const 
     if (!source.is_gone) place.note_missed_order(service.node.clock.wall_ms() - erasure.begun_ms);
   } else if (own->is_cancelled) {
     place.give_up("the erasure was cancelled there");
-  } else if (own->step == Erasure::kErasing) {
+  } else if (pass.waits_for(*own)) {
     place.hold("the erasure is still running there");
   }
 }
@@ -61,9 +76,10 @@ Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
                               const std::vector<reports::ErasureCopy>& copies,
                               std::map<std::string, Offset>& goals) {
   Origins origins;
+  Pass pass{erasure, selector.passes};
   bool has_awaited = !selector.origins.empty();
   for (const Erasure& other : erasure::read_erasures(*service.image(), erasure.id)) {
-    if (other.step == Erasure::kErasing && std::ranges::contains(selector.origins, other.topic))
+    if (!selector.is_final && std::ranges::contains(selector.origins, other.topic) && pass.waits_for(other))
       origins.places.emplace_back("records from " + other.topic)
           .hold("more may come until that topic is erased");
   }
@@ -73,7 +89,7 @@ Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
     if (place.state != ErasurePlace::kDone) continue;
     has_awaited = true;
     const bool has_ended_there = selector.is_final;
-    check_source(service, source, erasure, place);
+    check_source(service, source, pass, place);
     // The source may be down again, but it has had its erasure.
     if (has_ended_there && place.state == ErasurePlace::kPending) place = {place.name};
     if (!has_ended_there && place.state == ErasurePlace::kDone)
@@ -81,6 +97,7 @@ Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
   }
   origins.have_passed = has_awaited && !selector.is_final &&
                         !std::ranges::contains(origins.places, ErasurePlace::kPending, &ErasurePlace::state);
+  origins.is_last_pass = pass.is_last();
   return origins;
 }
 

@@ -1,5 +1,7 @@
 // A topic can get matching records after its erasure has begun: from another topic of the cluster, or over a
 // link. So its erasure waits until theirs have ended and the links have caught up, and then searches again.
+// Links can form a circle, in which none would end first. So each topic also takes one pass whenever all its
+// origins have finished as many, and ends after more passes than a record can have steps.
 #pragma once
 #include "erasures/erasure_peers.h"
 
@@ -8,6 +10,7 @@ namespace tributary::broker {
 struct Origins {
   std::vector<reports::ErasurePlace> places;
   bool have_passed = false;  // just now, so the selector needs new ends
+  bool is_last_pass = true;
 };
 // `copies` are those of the last round. `goals` is what this function keeps from one round to the next.
 // Blocks.

@@ -236,13 +236,14 @@ Status ErasureRounds::add_new_copies(const Erasure& erasure, const ErasureSelect
     Erasure added = erasure;
     added.topic = one.topic;
     added.places.clear();
+    added.clean_passes = 0;
     changes.emplace_back(erasure::erasure_key(added), erasure::to_setting(added));
   }
   TRIBUTARY_TRY(spread_selectors(service_, std::move(selectors), goes_on));
   return service_.peers->store(*image, changes);
 }
 
-Status ErasureRounds::run_round(const Erasure& erasure, Memory& memory, std::vector<ErasurePlace>& places) {
+Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<ErasurePlace>& places) {
   const GoesOn goes_on = [&, checked_ns = int64_t{0}, result = true]() mutable {
     const int64_t now_ns = service_.node.clock.monotonic_ns();
     if (now_ns - checked_ns > 100'000'000) checked_ns = now_ns, result = is_running(erasure);
@@ -262,11 +263,14 @@ Status ErasureRounds::run_round(const Erasure& erasure, Memory& memory, std::vec
   places = std::move(survey.places);
   if (std::ranges::any_of(places, [](const ErasurePlace& one) { return one.erased > 0; }))
     memory.idle_rounds = 0;
+  if (!has_pending(places)) erasure.clean_passes = selector->passes + 1;
   TRIBUTARY_ASSIGN(const auto origins,
                    check_origins(service_, erasure, *selector, survey.copies, memory.goals));
   places.append_range(origins.places);
   if (origins.have_passed) {
-    selector->is_final = true;
+    selector->is_final = origins.is_last_pass;
+    ++selector->passes;
+    memory.goals.clear();
     memory.idle_rounds = 0;
     TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
     return fail(Errc::kBusy, "the next round takes the records that have been copied meanwhile");

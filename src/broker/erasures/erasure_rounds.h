@@ -32,8 +32,7 @@ class ErasureRounds {
   void take_turn();
   bool is_running(const reports::Erasure& erasure) const;
   Status advance(reports::Erasure& erasure, Memory& memory);
-  Status run_round(const reports::Erasure& erasure, Memory& memory,
-                   std::vector<reports::ErasurePlace>& places);
+  Status run_round(reports::Erasure& erasure, Memory& memory, std::vector<reports::ErasurePlace>& places);
   Result<std::optional<reports::ErasureSelector>> recall(const reports::Erasure& erasure,
                                                          const GoesOn& goes_on);
   Status search_again(const reports::Erasure& erasure, reports::ErasureSelector& selector,

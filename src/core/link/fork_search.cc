@@ -31,7 +31,7 @@ void ForkSearch::on_own_batch(ByteView batch) {
   const std::vector<uint8_t> fetched = std::exchange(theirs_, {});
   const auto theirs = wire::BatchView::parse(fetched), ours = wire::BatchView::parse(batch);
   const bool overlaps = ours && ours->base_offset() < std::min(theirs->next_offset(), fork_);
-  has_compared_ |= overlaps && theirs->record_count() > 0;
+  has_compared_ |= overlaps && is_comparable(*ours, *theirs);
   const bool differs = overlaps && (ours->next_offset() > fork_ ||
                                     !may_be_the_same(*ours, *theirs, inflated_limit_).value_or(false));
   if (!differs) {

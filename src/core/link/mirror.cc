@@ -355,7 +355,7 @@ FetchAction MirrorPartition::check(const Answer& answer) {
   if (!*same) return found_other_records(ours->base_offset());
   if (theirs->base_offset() <= ours->last_offset()) source_epoch_ = theirs->leader_epoch();
   // Without a record to compare, the source may as well have been truncated.
-  const bool is_compared = theirs->base_offset() <= ours->last_offset() && theirs->record_count() > 0;
+  const bool is_compared = theirs->base_offset() <= ours->last_offset() && is_comparable(*ours, *theirs);
   if (auto why = is_compared ? std::nullopt : guard_.check(answer, ours->last_offset()))
     return begin_anew(answer, std::move(*why));
   if (!is_compared && shorter_end_) return go_on_without_comparing();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/inflated.h"
 
 namespace tributary::link {
@@ -55,6 +56,12 @@ Result<bool> may_be_the_same(const wire::BatchView& ours, const wire::BatchView&
     const auto other = there.find(one.first);
     return other == there.end() || same(one.second, other->second);
   });
+}
+
+bool is_comparable(const wire::BatchView& ours, const wire::BatchView& theirs) {
+  return theirs.record_count() > 0 ||
+         (wire::is_whole(theirs) && theirs.base_offset() == ours.base_offset() &&
+          theirs.last_offset() == ours.last_offset() && theirs.max_timestamp() == ours.max_timestamp());
 }
 
 std::optional<Offset> first_record_offset(const wire::BatchView& batch, size_t inflated_limit) {

@@ -12,6 +12,9 @@ namespace tributary::link {
 Result<bool> may_be_the_same(const wire::BatchView& ours, const wire::BatchView& theirs,
                              size_t inflated_limit);
 
+// Returns whether may_be_the_same() has something to go by. An erased batch still has its time.
+bool is_comparable(const wire::BatchView& ours, const wire::BatchView& theirs);
+
 // Compaction keeps a batch's base offset even if it removes that record. Null: there is no readable record.
 std::optional<Offset> first_record_offset(const wire::BatchView& batch, size_t inflated_limit);
 

@@ -6,6 +6,7 @@
 #include "common/table_cells.h"
 #include "platform/platform_sessions.h"
 #include "tributary/ops/region_moves.h"
+#include "tributary/platform/expected.h"
 
 namespace tributary::cli {
 namespace {
@@ -58,6 +59,13 @@ std::string what_clients_change(const platform::Cluster& region, const platform:
   return text + ". Restart transactional producers; consumers keep their group IDs";
 }
 
+link::LinkDefinition described_link(const platform::Description& description,
+                                    const platform::Cluster& central, const std::string& name) {
+  for (platform::ExpectedLink& one : platform::expected_of(description, central).links)
+    if (one.definition.name == name) return std::move(one.definition);
+  return {};
+}
+
 Status move_region(Session& session, const PlatformMoveOptions& options, Move move, bool is_back) {
   TRIBUTARY_ASSIGN(const auto description, read_description(session, options));
   const platform::Cluster* region = description.find(options.region);
@@ -74,6 +82,7 @@ Status move_region(Session& session, const PlatformMoveOptions& options, Move mo
   there.report.pass_to([&](std::string_view line) { session.report.note(line); });
   const auto topics = move({{there, region->name, region->id},
                             {session, central->name, central->id},
+                            described_link(description, *central, region->name),
                             options.dry_run,
                             options.handover,
                             options.force});

@@ -4,6 +4,7 @@
 
 #include "common/wording.h"
 #include "topics/declared_facts.h"
+#include "tributary/base/name_patterns.h"
 #include "tributary/base/time_text.h"
 #include "tributary/ops/link_verbs.h"
 #include "tributary/ops/topics.h"
@@ -69,12 +70,24 @@ Result<Metadata> read_checked_topics(const Side& side) {
                           side.name, metadata->cluster_id, side.id));
 }
 
+bool is_described_mirror(const link::LinkDefinition& link, const std::string& topic,
+                         const std::string& name) {
+  return std::ranges::any_of(link.flows, [&](const link::FlowDefinition& flow) {
+    const auto patterns = NamePatterns::compile(flow.topics, flow.exclude);
+    return flow.mode == link::FlowMode::kMirror && patterns && patterns->match(topic) &&
+           link::destination_of(link, flow, topic) == name;
+  });
+}
+
 // Returns the region's name for the topic with this record, or an empty text. A recovery may have restored
-// the copy. A topic that has only been in the region during a failover of its own is no copy.
-std::string original_of(const link::MirrorTopic& record, const RegionMove& move) {
+// the copy. A topic that has only been in the region during a failover of its own is no copy. Its
+// lineage looks like that of a region's topic that was failed back and then recovered.
+std::string original_of(const std::string& name, const link::MirrorTopic& record, const RegionMove& move) {
   const link::Ancestor* first = record.ancestors.empty() ? nullptr : &record.ancestors.back();
-  if (record.link == move.region.name)
-    return first && first->cluster_id == move.central.id ? "" : record.topic;
+  if (record.link == move.region.name) {
+    const bool seems_central = first && first->cluster_id == move.central.id;
+    return seems_central && !is_described_mirror(move.way_in, record.topic, name) ? "" : record.topic;
+  }
   const bool is_restored = record.link == link::kArchiveLink && record.cluster_id == move.central.id;
   return is_restored && first && first->cluster_id == move.region.id ? first->topic : "";
 }
@@ -84,7 +97,7 @@ Result<std::vector<MovedTopic>> find_copies(const RegionMove& move, const Roles&
   TRIBUTARY_ASSIGN(const Metadata metadata, read_checked_topics(move.central));
   std::vector<MovedTopic> topics;
   central.mirrors->for_each([&](const std::string& name, const link::MirrorTopic& record) {
-    const std::string original = original_of(record, move);
+    const std::string original = original_of(name, record, move);
     const bool is_aside = record.link == link::kArchiveLink && record.topic != name;
     if (!original.empty() && !is_aside && metadata.find(name) != nullptr)
       topics.push_back({original, name, std::string(name_of(record.state))});
@@ -378,7 +391,7 @@ Status mirror_deleted_copies_again(const RegionMove& move, const Roles& central)
   std::vector<MovedTopic> read_only;  // a hand-over has made them mirrors of the deleted topics
   central.mirrors->for_each([&](const std::string& name, const link::MirrorTopic& record) {
     if (record.link != move.region.name || record.state != State::kPromoted || copies.find(name) != nullptr ||
-        original_of(record, move).empty())
+        original_of(name, record, move).empty())
       return;
     records.push_back({ConfigOperation::kDelete, mirror_key(name), {}});
     marks.push_back({ConfigOperation::kDelete, link::failback_key(record.topic), {}});

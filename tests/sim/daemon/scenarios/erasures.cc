@@ -350,6 +350,43 @@ void failback_copies_nothing_twice(Site& site) {
   EVENTUALLY(platform.run("verify", "--deep"));
 }
 
+// Each cluster has then been the source of the other one.
+void region_was_failed_back_and_recovered(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  fail_over_orders(platform);
+  const Operator eu = platform.at("eu");
+  EVENTUALLY(platform.run("failback", "eu"));
+  produce_plain(eu, "orders", orders(0, 10));
+  platform.wait_until_archived("eu");
+  platform.start_empty("eu");
+  EVENTUALLY(platform.run("recover", "eu"));
+  const std::string id = erase_everywhere(platform);
+  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+  EVENTUALLY(platform.run("failover", "eu --handover"));
+}
+
+void links_compare_an_erased_last_batch(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  const Operator eu = platform.at("eu");
+  for (const char* topic : {"orders", "bids"}) {
+    produce_plain(eu, topic, orders(0, 3));
+    produce_plain(eu, topic, orders(3, 4));
+  }
+  EVENTUALLY(platform.values("central", "bids").size() == 4);
+  const std::string id = erase_everywhere(platform);
+  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  for (const char* cluster : {"eu", "central"}) platform.deploy(cluster);
+  EVENTUALLY(platform.run("failover", "eu"));
+  EVENTUALLY(platform.run("failback", "eu"));
+  for (const char* topic : {"orders", "bids"}) produce_plain(eu, topic, orders(4, 5));
+  for (const char* topic : {"eu.orders", "bids"})
+    EVENTUALLY(platform.values("central", topic) == orders(0, 5, false));
+  for (int node = 1; node <= 6; ++node) EXPECT(!has(site.log(node), "without a check for a rollback"));
+}
+
 void decommissioned_broker_stays_in_the_proof(Site& site) {
   site.separate({1}, {2, 3, 4, 5});
   site.form({1, 2, 3, 4, 5});
@@ -365,16 +402,16 @@ void decommissioned_broker_stays_in_the_proof(Site& site) {
   expect_state(site, erase(site), "done");
 }
 
-const Subject kSubject("erasures",
-                       {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay),
-                        SCENARIO(proof_waits_for_a_broker), SCENARIO(cancelling_deletes_the_filter),
-                        SCENARIO(archive_files_and_table), SCENARIO(deleted_topics_and_copies),
-                        SCENARIO(earlier_value_of_a_key_does_not_return), SCENARIO(what_stays_is_named),
-                        SCENARIO(link_copies_on_through_erased_batches),
-                        SCENARIO(failback_copies_nothing_twice),
-                        SCENARIO(decommissioned_broker_stays_in_the_proof),
-                        SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
-                        SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
+const Subject kSubject(
+    "erasures",
+    {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay), SCENARIO(proof_waits_for_a_broker),
+     SCENARIO(cancelling_deletes_the_filter), SCENARIO(archive_files_and_table),
+     SCENARIO(deleted_topics_and_copies), SCENARIO(earlier_value_of_a_key_does_not_return),
+     SCENARIO(what_stays_is_named), SCENARIO(region_was_failed_back_and_recovered),
+     SCENARIO(links_compare_an_erased_last_batch), SCENARIO(link_copies_on_through_erased_batches),
+     SCENARIO(failback_copies_nothing_twice), SCENARIO(decommissioned_broker_stays_in_the_proof),
+     SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
+     SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::erasures
