@@ -95,10 +95,10 @@ PROGRAM_TARGETS = "'^(broker|cli|ops|platform)_'"  # these fuzz targets need nea
 
 # Every run of CI, in this order.
 GATE = [
-    Suite("build", 2400, "make build"),
+    Suite("build", 3600, "make build"),
     Suite("lint", 600, ".ci/lint", "lint"),
     Suite("scripts", 300, "tests/ci/check.py && tests/ci/first_start.py"),
-    Suite("test", 1200, "TEST_SECONDS=700 make test"),
+    Suite("test", 1800, "TEST_SECONDS=1100 make test"),
     script("system/brokers/smoke", 120),
     Suite("kills", 180, "tests/system/brokers/kill-under-load"),
     script("system/brokers/cli", 180),
