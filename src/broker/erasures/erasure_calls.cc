@@ -1,5 +1,6 @@
 #include "erasures/erasure_calls.h"
 
+#include "archive/hold_watch.h"
 #include "erasures/cluster_survey.h"
 #include "erasures/disk_eraser.h"
 #include "erasures/erasure_origins.h"
@@ -39,7 +40,9 @@ Status check_erasable(const Access& access, const std::string& topic) {
           topic));
 }
 
+// A cluster that awaits recovery does not know yet which of its archived topics are copies.
 Result<ErasureReply> list_topics_of(ErasureService& service, const ErasureCall& call, const GoesOn&) {
+  if (service.archive.store) TRIBUTARY_TRY(service.archive.hold_watch->allow_writes());
   const control::ImagePtr image = service.image();
   TRIBUTARY_ASSIGN(const auto cluster, describe_topics(service, *image, true));
   TRIBUTARY_ASSIGN(auto selectors, erasure::find_topics(cluster, call.erasure));

@@ -58,8 +58,7 @@ void check_copies(const std::string& link, const std::vector<reports::ErasureCop
     const std::string name = fmt::format("{}/{}", link, copy.name);
     const bool is_new = copy.source_end >= 0 && goals.try_emplace(name, copy.source_end).second;
     if (is_new || copy.source_end < 0 || copy.position < std::min(goals[name], copy.source_end))
-      place.hold(fmt::format("the link has to catch up with {}; after a failover, that needs the failback",
-                             copy.name));
+      place.hold(fmt::format("the link has to catch up, or to be failed back: {}", copy.name));
   }
 }
 

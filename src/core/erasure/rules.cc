@@ -20,25 +20,32 @@ struct Copy : Source {
   bool is_replay = false;
 };
 
-// A link that reads its own cluster, as a replay does, has no accounts.
-void add_own_copies(const ClusterTopics& cluster, const link::LinkDefinition& link,
-                    std::vector<Copy>& copies) {
+// For what has no account: a link within the cluster, such as a replay, and one whose source has not answered
+// since a recovery. Such a source may lack the topic.
+void add_defined_copies(const link::LinkDefinition& link, const auto& topics, bool is_own,
+                        std::vector<Copy>& copies) {
   for (const link::FlowDefinition& flow : link.flows) {
     const auto patterns = NamePatterns::compile(flow.topics, flow.exclude);
-    for (const std::string& topic : cluster.names) {
-      if (patterns && patterns->match(topic))
-        copies.push_back({{{link.name, link::destination_of(link, flow, topic), topic}}, &link, true});
+    for (const std::string& topic : topics) {
+      if (!flow.name.starts_with('@') && patterns && patterns->match(topic))
+        copies.push_back(
+            {{{link.name, link::destination_of(link, flow, topic), topic}, true}, &link, is_own});
     }
   }
 }
 
 // A promoted mirror gets no more records, but it has those that it has got.
-std::vector<Copy> copies_into(const ClusterTopics& cluster) {
+std::vector<Copy> copies_into(const ClusterTopics& cluster, const Erasure& erasure) {
   const control::ConfigMap* defaults = cluster.image.find_config(control::ResourceType::kBroker, "");
   std::vector<Copy> copies;
   for (const link::LinkDefinition& link : cluster.links) {
-    if (link.cluster_id == cluster.cluster_id) add_own_copies(cluster, link, copies);
-    for (const auto& [name, account] : link::LinkAccounts::read(link.name, defaults).topics) {
+    const auto accounts = link::LinkAccounts::read(link.name, defaults).topics;
+    if (link.cluster_id == cluster.cluster_id) {
+      add_defined_copies(link, cluster.names, true, copies);
+    } else if (accounts.empty() && erasure.follows_links) {
+      add_defined_copies(link, erasure.names, false, copies);
+    }
+    for (const auto& [name, account] : accounts) {
       if (account.generations.empty()) continue;
       const link::Generation& last = account.generations.back();
       copies.push_back(
@@ -53,7 +60,7 @@ class TopicSearch {
   TopicSearch(const ClusterTopics& cluster, const Erasure& erasure)
       : cluster_(cluster),
         erasure_(erasure),
-        copies_(copies_into(cluster)),
+        copies_(copies_into(cluster, erasure)),
         mirrors_(
             link::MirrorTopics::read(cluster.image.find_config(control::ResourceType::kBroker, ""), {})) {}
 
@@ -184,7 +191,7 @@ std::vector<Source> sources_of(const ClusterTopics& cluster, const Erasure& eras
       link::MirrorTopics::read(cluster.image.find_config(control::ResourceType::kBroker, ""), {});
   const link::MirrorTopic* mirror = mirrors->find(erasure.topic);
   std::vector<Source> sources;
-  for (const Copy& copy : copies_into(cluster)) {
+  for (const Copy& copy : copies_into(cluster, erasure)) {
     if (copy.is_replay || copy.name.into != erasure.topic) continue;
     if (mirror != nullptr && mirror->link == copy.name.link && link::has_left_its_source(mirror->state))
       continue;

@@ -22,7 +22,10 @@ Result<std::optional<PositionReader::Entry>> PositionReader::next() {
     TRIBUTARY_ASSIGN(const auto batch, batches_.next());
     if (!batch) return std::nullopt;
     if (!batch->is_control()) {
-      const bool counts = awaiting && awaiting->is_followed_by(*batch, at, epoch);
+      const bool is_rewritten =
+          batch->record_count() <= batch->last_offset_delta() || batch->has_delete_horizon();
+      const bool counts = awaiting && awaiting->is_followed_by(*batch, at, epoch) &&
+                          (is_rewritten || awaiting->speaks_of(*batch));
       return counts ? Entry{at, std::move(awaiting->sources), batch} : Entry{batch->base_offset(), {}, batch};
     }
     TRIBUTARY_ASSIGN(awaiting, link::decode_position(*batch));

@@ -114,7 +114,7 @@ TEST(Client, OldVersions_AreListedOverAllPages) {
                                              name, marker));
   };
   FakeServer store({page("a", "m"), page("b", "")});
-  EXPECT_THAT(Client(options_for(store)).list_old_versions("").value(), testing::ElementsAre("a", "b"));
+  EXPECT_THAT(Client(options_for(store)).list_old_versions("t/").value(), testing::ElementsAre("a", "b"));
   EXPECT_THAT(store.requests().at(1).line(), HasSubstr("marker=m"));
 }
 

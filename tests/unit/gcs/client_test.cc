@@ -52,7 +52,7 @@ TEST(Client, OldGenerations_AreListedOverAllPages) {
       {"name": "a", "generation": "1", "timeDeleted": "t"}, {"name": "live", "generation": "2"}]})"),
                     answer_text("200 OK", R"({"kind": "storage#objects", "items": [
       {"name": "b", "generation": "3", "timeDeleted": "t"}]})")});
-  EXPECT_THAT(client_of(store).list_old_versions("").value(), testing::ElementsAre("a", "b"));
+  EXPECT_THAT(client_of(store).list_old_versions("t/").value(), testing::ElementsAre("a", "b"));
   EXPECT_THAT(store.requests().at(1).line(), HasSubstr("pageToken=m"));
 }
 

@@ -80,16 +80,18 @@ bool is_described_mirror(const link::LinkDefinition& link, const std::string& to
 }
 
 // Returns the region's name for the topic with this record, or an empty text. A recovery may have restored
-// the copy. A topic that has only been in the region during a failover of its own is no copy. Its
-// lineage looks like that of a region's topic that was failed back and then recovered.
+// the copy. A topic that has only been in the region during a failover of its own is no copy. After a
+// failback, a lineage no longer tells which topic came first, so the platform file decides.
 std::string original_of(const std::string& name, const link::MirrorTopic& record, const RegionMove& move) {
-  const link::Ancestor* first = record.ancestors.empty() ? nullptr : &record.ancestors.back();
-  if (record.link == move.region.name) {
-    const bool seems_central = first && first->cluster_id == move.central.id;
-    return seems_central && !is_described_mirror(move.way_in, record.topic, name) ? "" : record.topic;
-  }
   const bool is_restored = record.link == link::kArchiveLink && record.cluster_id == move.central.id;
-  return is_restored && first && first->cluster_id == move.region.id ? first->topic : "";
+  if (!is_restored && record.link != move.region.name) return "";
+  link::Lineage lineage = record.ancestors;
+  if (!is_restored) lineage.insert(lineage.begin(), {move.region.id, record.topic, record.topic_id});
+  for (const link::Ancestor& one : lineage)
+    if (one.cluster_id == move.region.id && is_described_mirror(move.way_in, one.topic, name))
+      return one.topic;
+  if (!is_restored) return lineage.back().cluster_id == move.central.id ? "" : record.topic;
+  return !lineage.empty() && lineage.back().cluster_id == move.region.id ? lineage.back().topic : "";
 }
 
 // Returns the region's topics, each with its copy in the central cluster.

@@ -367,6 +367,31 @@ void region_was_failed_back_and_recovered(Site& site) {
   EVENTUALLY(platform.run("failover", "eu --handover"));
 }
 
+void centre_awaits_recovery(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.begin();
+  for (const char* topic : {"orders", "bids"}) produce_plain(platform.at("eu"), topic, orders(0, 10));
+  EVENTUALLY(platform.values("central", "bids").size() == 10 &&
+             platform.values("central", "eu.orders").size() == 10);
+  platform.wait_until_archived("central");
+  platform.start_empty("central");
+  const std::string early = erase_everywhere(platform);
+  EVENTUALLY(platform.at("eu").attempt("erasure status {}", early));
+  EXPECT(says(platform.run("erasure", early), 1, {"central", "awaiting recovery"}));
+
+  site.kill(Platform::nodes("eu"));
+  platform.run("recover", "central --timeout 20s");
+  erase_everywhere(platform);
+  for (const char* topic : {"eu.orders", "bids"})
+    EVENTUALLY(platform.values("central", topic) == sorted(orders(0, 10, false)));
+  platform.start("eu");
+  const std::string id = erase_everywhere(platform);
+  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  os::sleep(3 * kMinute);  // for the erasure that the region has missed
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+}
+
 void links_compare_an_erased_last_batch(Site& site) {
   Platform platform(site);
   platform.begin();
@@ -402,16 +427,18 @@ void decommissioned_broker_stays_in_the_proof(Site& site) {
   expect_state(site, erase(site), "done");
 }
 
-const Subject kSubject(
-    "erasures",
-    {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay), SCENARIO(proof_waits_for_a_broker),
-     SCENARIO(cancelling_deletes_the_filter), SCENARIO(archive_files_and_table),
-     SCENARIO(deleted_topics_and_copies), SCENARIO(earlier_value_of_a_key_does_not_return),
-     SCENARIO(what_stays_is_named), SCENARIO(region_was_failed_back_and_recovered),
-     SCENARIO(links_compare_an_erased_last_batch), SCENARIO(link_copies_on_through_erased_batches),
-     SCENARIO(failback_copies_nothing_twice), SCENARIO(decommissioned_broker_stays_in_the_proof),
-     SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
-     SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
+const Subject kSubject("erasures",
+                       {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay),
+                        SCENARIO(proof_waits_for_a_broker), SCENARIO(cancelling_deletes_the_filter),
+                        SCENARIO(archive_files_and_table), SCENARIO(deleted_topics_and_copies),
+                        SCENARIO(earlier_value_of_a_key_does_not_return), SCENARIO(what_stays_is_named),
+                        SCENARIO(centre_awaits_recovery), SCENARIO(region_was_failed_back_and_recovered),
+                        SCENARIO(links_compare_an_erased_last_batch),
+                        SCENARIO(link_copies_on_through_erased_batches),
+                        SCENARIO(failback_copies_nothing_twice),
+                        SCENARIO(decommissioned_broker_stays_in_the_proof),
+                        SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
+                        SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::erasures

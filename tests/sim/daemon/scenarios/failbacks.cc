@@ -568,7 +568,26 @@ void failed_partition_makes_health_fail(Site& site) {
   EVENTUALLY(centre.attempt("broker can-stop 4") && centre.attempt("broker can-stop 5"));
 }
 
+void centre_is_recovered_during_the_second_failover(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  fail_over_orders(platform);
+  EVENTUALLY(platform.run("failback", "eu"));
+  site.kill(Platform::nodes("eu"));
+  EVENTUALLY(platform.run("failover", "eu"));
+  platform.at("central").produce("eu.orders", Range{2, 4});
+  platform.wait_until_archived("central");
+  platform.start_empty("central");
+  platform.deploy_unhealthy("eu");
+  platform.run("recover", "central --timeout 20s");
+  EVENTUALLY(platform.run("failback", "eu"));
+  platform.at("eu").produce("orders", Range{4, 6});
+  platform.at("eu").expect_records("orders", Range{0, 6});
+  platform.at("central").expect_records("eu.orders", Range{0, 6});
+}
+
 const Subject kSubject("failbacks", {SCENARIO(saves_the_tail_with_its_origin),
+                                     SCENARIO(centre_is_recovered_during_the_second_failover),
                                      SCENARIO(saves_the_records_of_a_running_producer),
                                      SCENARIO(lossless_failback_keeps_a_record_after_its_first_check),
                                      SCENARIO(waits_for_an_uncommitted_record),
