@@ -123,7 +123,7 @@ struct MirrorTopic {
 };
 
 // Returns how many promotions have led to the topic with this record, which may be null, and this id. That is
-// not known for a restored topic.
+// not known for most restored topics.
 std::optional<int64_t> generation_of(const MirrorTopic* record, const Uuid& id);
 
 // Returns the partition's entry of `ends`: 0 for partitions that were added later.

@@ -151,7 +151,9 @@ std::string_view name_of(MirrorTopicState state) { return name_of(kStates, state
 
 std::optional<int64_t> generation_of(const MirrorTopic* record, const Uuid& id) {
   if (record == nullptr || !record->describes(id)) return 0;
-  if (record->link == kArchiveLink) return std::nullopt;
+  // A recovery keeps the generation of a topic that had replaced another one.
+  if (record->link == kArchiveLink)
+    return record->generation > 0 ? std::optional(record->generation + 1) : std::nullopt;
   return record->generation + (has_left_its_source(record->state) ? 1 : 0);
 }
 

@@ -18,7 +18,7 @@ bool is_in_handover(const SourceTopic* there, HandoverStep step) {
 
 }  // namespace
 
-// The topic with the lower generation has missed a promotion, so it yields. A restored topic has none.
+// The topic with the lower generation has missed a promotion, so it yields. A restored topic may have none.
 Planner::Direction Planner::direction_of(const PlannedTopic& planned,
                                          const control::TopicImage& topic) const {
   const SourceTopic& there = planned.there;

@@ -49,6 +49,7 @@ std::string record_of(const RestoreOrder& order, const ArchiveSource& source, li
         before->lineage_of(archived.name, record.topic_id, static_cast<size_t>(archived.partitions));
     if (record.layout.steps.empty()) record.layout = before->layout;
     record.replaces = before->replaces && order.into == archived.name;
+    if (record.replaces && record.lost_ms > 0) record.generation = before->generation;
     if (order.becomes_mirror) record.resumes = archived.record;
   }
   return to_json(record);
