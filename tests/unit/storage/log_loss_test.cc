@@ -160,6 +160,17 @@ TEST_F(LogLossTest, FirstSegmentDeletedSoonAfterRetention_IsAGap) {
   EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 15, 20, 35}));
 }
 
+// A log that was never compacted gives its start as the first dirty offset.
+TEST_F(LogLossTest, EmptiedFirstSegmentOfATrimmedLog_IsAGap) {
+  reopen();
+  ASSERT_TRUE(log_->advance_start_offset(5, 40).value());
+  options_.log_start_offset = 5;
+  options_.first_dirty_offset = log_->first_dirty_offset();
+  ASSERT_TRUE(log_->close());
+  ASSERT_TRUE(write_file_atomically(fs_, segment_path(options_.directory, 0, kLogSuffix), ""));
+  EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 5, 10, 35}));
+}
+
 TEST_F(LogLossTest, RaisedLogStartAfterACleanStop_IsAGap) {
   options_.log_start_offset = 25;
   EXPECT_EQ(reopen(), (LogLoss{Kind::kGap, 0, 25, 35}));

@@ -115,7 +115,9 @@ Result<std::optional<LogLoss>> LossCheck::find_gap_between_segments(const Log::I
 // compacted. After a compacted one that is not recorded, only indexes without their segment show a gap.
 Result<Offset> LossCheck::first_missing_after(const Log::Impl& log, const Segment& segment, Offset next) {
   TRIBUTARY_ASSIGN(const Offset end, end_of_sealed(segment));
-  const Offset first_dirty = options_.first_dirty_offset.value_or(0);
+  // A log that was never compacted is dirty from its start on.
+  const Offset first_dirty =
+      options_.first_dirty_offset > log.start_offset ? *options_.first_dirty_offset : 0;
   if (recorded_.empty() && segment.base >= first_dirty) return end;
   TRIBUTARY_ASSIGN(const uint64_t file_id, log.fs.file_id(segment.path(SegmentPart::kLog)));
   const auto known = std::ranges::find_if(recorded_, [&](const CompactedSegment& one) {
