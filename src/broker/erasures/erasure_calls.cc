@@ -259,7 +259,9 @@ class ErasureCaller {
       TRIBUTARY_TRY(check_id(named.id));
       // An outside catalog needs the new snapshot, even of a stopped table.
       if (service_.tables.writers) service_.tables.writers->wake(named.topic);
-      return service_.selectors->forget(named.id, named.topic).map([] { return ErasureReply(); });
+      return service_.selectors->forget(named.id, named.topic, erasure::read_erasures(image_)).map([] {
+        return ErasureReply();
+      });
     }
     if (call_.selectors.empty()) return fail(Errc::kUnsupported, std::string(reports::kUnknownQuestion));
     if (ask == ErasureCall::kSearchDisks) return run(*service_.for_brokers, search_disks);

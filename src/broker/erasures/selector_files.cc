@@ -16,9 +16,8 @@ std::string selector_file_name(const std::string& id, const std::string& topic) 
 
 }  // namespace
 
-Result<std::optional<reports::ErasureSelector>> SelectorFiles::read(const std::string& id,
-                                                                    const std::string& topic) {
-  const auto text = storage::read_file(*fs_, fmt::format("{}/{}", folder_, selector_file_name(id, topic)));
+Result<std::optional<reports::ErasureSelector>> SelectorFiles::read(const std::string& name) {
+  const auto text = storage::read_file(*fs_, fmt::format("{}/{}", folder_, name));
   if (!text && text.error().code != Errc::kNotFound) return tl::unexpected(text.error());
   reports::ErasureSelector selector;
   if (!text || !reports::Reader().read(*text, selector)) return std::nullopt;
@@ -28,25 +27,39 @@ Result<std::optional<reports::ErasureSelector>> SelectorFiles::read(const std::s
 Result<std::optional<reports::ErasureSelector>> SelectorFiles::recall(const std::string& id,
                                                                       const std::string& topic) {
   const Lock lock(mutex_);
-  return read(id, topic);
+  return read(selector_file_name(id, topic));
 }
 
 Status SelectorFiles::keep(const reports::ErasureSelector& selector) {
   const Lock lock(mutex_);
-  TRIBUTARY_ASSIGN(const auto kept, read(selector.id, selector.topic));
+  TRIBUTARY_ASSIGN(const auto kept, read(selector_file_name(selector.id, selector.topic)));
   if (kept && kept->revision >= selector.revision) return {};
   return storage::write_file_atomically(
       *fs_, fmt::format("{}/{}", folder_, selector_file_name(selector.id, selector.topic)),
       reports::to_text(selector));
 }
 
-Status SelectorFiles::forget(const std::string& id, const std::string& topic) {
-  const Lock lock(mutex_);
-  for (const char* ending : {"", ".tmp"}) {
-    Status removed = fs_->remove(fmt::format("{}/{}{}", folder_, selector_file_name(id, topic), ending));
-    if (!removed && removed.error().code != Errc::kNotFound) return removed;
+// An order that has failed can leave a file with the same filter, or a part of one. That must not outlive the
+// proof either.
+Status SelectorFiles::remove(const std::string& name, const std::vector<reports::Erasure>& erasures) {
+  TRIBUTARY_ASSIGN(const auto own, read(name));
+  TRIBUTARY_ASSIGN(const auto entries, fs_->list(folder_));
+  for (const storage::DirectoryEntry& entry : entries) {
+    if (entry.name == name || !entry.name.starts_with(kSelectorFile)) continue;
+    TRIBUTARY_ASSIGN(const auto other, read(entry.name));
+    const bool is_left_over = !other || entry.name.ends_with(".tmp") ||
+                              (own && other->filter == own->filter &&
+                               !std::ranges::contains(erasures, other->id, &reports::Erasure::id));
+    if (is_left_over) TRIBUTARY_TRY(fs_->remove(fmt::format("{}/{}", folder_, entry.name)));
   }
-  return fs_->sync_directory(folder_);
+  const Status removed = fs_->remove(fmt::format("{}/{}", folder_, name));
+  return removed || removed.error().code == Errc::kNotFound ? fs_->sync_directory(folder_) : removed;
+}
+
+Status SelectorFiles::forget(const std::string& id, const std::string& topic,
+                             const std::vector<reports::Erasure>& erasures) {
+  const Lock lock(mutex_);
+  return remove(selector_file_name(id, topic), erasures);
 }
 
 bool SelectorFiles::tidy(const std::vector<reports::Erasure>& erasures, int64_t now_ns) {
@@ -65,7 +78,7 @@ bool SelectorFiles::tidy(const std::vector<reports::Erasure>& erasures, int64_t 
       unknown_since_ns_[entry.name] = earlier.try_emplace(entry.name, now_ns).first->second;
     const bool stays =
         known != is_needed.end() ? known->second : now_ns - unknown_since_ns_[entry.name] < kLongestBeginNs;
-    has_files |= stays || !fs_->remove(fmt::format("{}/{}", folder_, entry.name));
+    has_files |= stays || !remove(entry.name, erasures);
   }
   return has_files;
 }

@@ -15,14 +15,16 @@ class SelectorFiles {
   // Does nothing if the file has this revision or a later one.
   Status keep(const reports::ErasureSelector& selector);
   Result<std::optional<reports::ErasureSelector>> recall(const std::string& id, const std::string& topic);
-  Status forget(const std::string& id, const std::string& topic);
+  // `erasures` are all that the cluster has stored.
+  Status forget(const std::string& id, const std::string& topic,
+                const std::vector<reports::Erasure>& erasures);
   // Deletes the files of erasures that have ended, and after a while of those that have not begun. Returns
   // whether any file is left.
   bool tidy(const std::vector<reports::Erasure>& erasures, int64_t now_ns);
 
  private:
-  Result<std::optional<reports::ErasureSelector>> read(const std::string& id, const std::string& topic)
-      REQUIRES(mutex_);
+  Result<std::optional<reports::ErasureSelector>> read(const std::string& name) REQUIRES(mutex_);
+  Status remove(const std::string& name, const std::vector<reports::Erasure>& erasures) REQUIRES(mutex_);
 
   const std::unique_ptr<storage::FileSystem> fs_;
   const std::string folder_;

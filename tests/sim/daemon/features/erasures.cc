@@ -1,5 +1,7 @@
 // All day, customers are written to a topic of the region and erased again. The topic is archived, tiered and
 // exported if others are.
+#include <re2/re2.h>
+
 #include "features/features.h"
 #include "unit/table/table_reader.h"
 #include "world/bucket.h"
@@ -80,8 +82,9 @@ class Erasures final : public Workload {
       const Outcome begun = day_.region.tool(
           R"(topic erase customers --filter 'contains("{}")' --no-confirm --force --wait 0s --output json)",
           customer.name);
-      if (!begun.output.contains("\"id\"")) return begun.complaint();
-      customer.erasure = begun.json()["id"];
+      // If it is not known whether it has begun, the command says how to find out.
+      static const re2::RE2 kId("erasure (?:status )?([0-9a-f]{12})");
+      if (!re2::RE2::PartialMatch(begun.errors, kId, &customer.erasure)) return begun.complaint();
     }
     const Outcome proof = day_.region.tool("erasure status {} --wait 5s", customer.erasure);
     // The last changes of the metadata are lost with the majority of the controllers.
