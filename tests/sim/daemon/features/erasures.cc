@@ -89,8 +89,9 @@ class Erasures final : public Workload {
     const Outcome proof = day_.region.tool("erasure status {} --wait 5s", customer.erasure);
     // The last changes of the metadata are lost with the majority of the controllers.
     if (proof.errors.contains("there is no erasure")) customer.erasure.clear();
-    if (proof.errors.contains("it has left the cluster") && proof.errors.contains("it is incomplete"))
-      customer.erasure.clear();
+    const bool lost_disks =
+        proof.errors.contains("it has left the cluster") || proof.errors.contains("their disks were lost");
+    if (lost_disks && proof.errors.contains("it is incomplete")) customer.erasure.clear();
     customer.is_proved = proof.code == 0;
     if (customer.is_proved && day_.snapshots_put_back == customer.snapshots) expect_no_trace(customer);
     return proof.complaint();

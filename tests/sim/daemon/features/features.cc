@@ -35,8 +35,10 @@ Complaint check_disks(Day& day, const Cluster& cluster, const Topic& topic,
     Replica replica = read_replica(*node, {name, partition.index});
     if (replica.is_changing) return reader + " is being compacted";
     const Offset start = topic.name == "history" ? replica.start : 0;  // the archive has the rest
-    Complaint complaint =
-        day.ledger.check_log({reader, {topic.name, partition.index}, replica.committed_records(), start});
+    // Its files can have holes among the trimmed records, which it no longer serves.
+    std::vector<Seen> records = replica.committed_records();
+    std::erase_if(records, [trimmed](const Seen& seen) { return seen.offset < trimmed; });
+    Complaint complaint = day.ledger.check_log({reader, {topic.name, partition.index}, records, start});
     if (!complaint.empty()) return complaint;
     if (before && !topic.is_compacted &&
         !(complaint = compare(replica, *before, trimmed) + compare(*before, replica, trimmed)).empty())
