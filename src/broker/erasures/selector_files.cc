@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <ranges>
+#include <set>
+
 #include "tributary/crypto/hash.h"
 
 namespace tributary::broker {
@@ -42,15 +45,17 @@ Status SelectorFiles::keep(const reports::ErasureSelector& selector) {
 // An order that has failed can leave a file with the same filter, or a part of one. That must not outlive the
 // proof either.
 Status SelectorFiles::remove(const std::string& name, const std::vector<reports::Erasure>& erasures) {
+  constexpr size_t kIdLength = 12;
+  const auto ids = erasures | std::views::transform(&reports::Erasure::id) | std::ranges::to<std::set>();
   TRIBUTARY_ASSIGN(const auto own, read(name));
   TRIBUTARY_ASSIGN(const auto entries, fs_->list(folder_));
   for (const storage::DirectoryEntry& entry : entries) {
     if (entry.name == name || !entry.name.starts_with(kSelectorFile)) continue;
+    const bool is_partial = entry.name.ends_with(".tmp");
+    if (!is_partial && ids.contains(entry.name.substr(kSelectorFile.size(), kIdLength))) continue;
     TRIBUTARY_ASSIGN(const auto other, read(entry.name));
-    const bool is_left_over = !other || entry.name.ends_with(".tmp") ||
-                              (own && other->filter == own->filter &&
-                               !std::ranges::contains(erasures, other->id, &reports::Erasure::id));
-    if (is_left_over) TRIBUTARY_TRY(fs_->remove(fmt::format("{}/{}", folder_, entry.name)));
+    if (is_partial || !other || (own && other->filter == own->filter))
+      TRIBUTARY_TRY(fs_->remove(fmt::format("{}/{}", folder_, entry.name)));
   }
   const Status removed = fs_->remove(fmt::format("{}/{}", folder_, name));
   return removed || removed.error().code == Errc::kNotFound ? fs_->sync_directory(folder_) : removed;

@@ -392,6 +392,21 @@ void centre_awaits_recovery(Site& site) {
   expect_no_trace(site, {1, 2, 3, 4, 5, 6});
 }
 
+void centre_has_started_with_another_archive(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.begin();
+  produce_plain(platform.at("eu"), "bids", orders(0, 10));
+  EVENTUALLY(platform.values("central", "bids").size() == 10);
+  platform.wait_until_archived("central");
+  for (const int node : Platform::nodes("central"))
+    site[node].settings["tributary.archive.s3.prefix"] = "typo/";
+  platform.start_empty("central");
+  EXPECT(
+      says(platform.run("erase", "bids --key 1 --no-confirm --force"), 1, {"central", "s3.prefix", "typo/"}));
+  EXPECT(platform.at("eu").json("erasure list").empty());
+}
+
 void links_compare_an_erased_last_batch(Site& site) {
   Platform platform(site);
   platform.begin();
@@ -427,18 +442,17 @@ void decommissioned_broker_stays_in_the_proof(Site& site) {
   expect_state(site, erase(site), "done");
 }
 
-const Subject kSubject("erasures",
-                       {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay),
-                        SCENARIO(proof_waits_for_a_broker), SCENARIO(cancelling_deletes_the_filter),
-                        SCENARIO(archive_files_and_table), SCENARIO(deleted_topics_and_copies),
-                        SCENARIO(earlier_value_of_a_key_does_not_return), SCENARIO(what_stays_is_named),
-                        SCENARIO(centre_awaits_recovery), SCENARIO(region_was_failed_back_and_recovered),
-                        SCENARIO(links_compare_an_erased_last_batch),
-                        SCENARIO(link_copies_on_through_erased_batches),
-                        SCENARIO(failback_copies_nothing_twice),
-                        SCENARIO(decommissioned_broker_stays_in_the_proof),
-                        SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
-                        SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
+const Subject kSubject(
+    "erasures",
+    {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay), SCENARIO(proof_waits_for_a_broker),
+     SCENARIO(cancelling_deletes_the_filter), SCENARIO(archive_files_and_table),
+     SCENARIO(deleted_topics_and_copies), SCENARIO(earlier_value_of_a_key_does_not_return),
+     SCENARIO(what_stays_is_named), SCENARIO(centre_has_started_with_another_archive),
+     SCENARIO(centre_awaits_recovery), SCENARIO(region_was_failed_back_and_recovered),
+     SCENARIO(links_compare_an_erased_last_batch), SCENARIO(link_copies_on_through_erased_batches),
+     SCENARIO(failback_copies_nothing_twice), SCENARIO(decommissioned_broker_stays_in_the_proof),
+     SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
+     SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::erasures
