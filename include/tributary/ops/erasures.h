@@ -39,6 +39,7 @@ struct ErasurePlan {
     reports::ErasureSurvey survey;
   };
   std::vector<std::string> names;
+  std::vector<reports::ErasedTopic> reached;  // also the topics that are gone
   std::vector<Topic> topics;
   std::vector<ErasureRow> rows;
   std::vector<std::string> surprises;  // each needs a second confirmation
@@ -52,7 +53,8 @@ void report_unsearched(Session& session, const ErasurePlan& plan);
 
 std::string new_erasure_id();
 // The brokers go on by themselves. Sets the `fault` of a site that does not take it.
-Status begin_erasure(std::vector<ErasureSite>& sites, const ErasurePlan& plan, const std::string& id);
+Status begin_erasure(std::vector<ErasureSite>& sites, const ErasurePlan& plan, const std::string& id,
+                     bool is_forced);
 
 struct ErasureProof {
   std::string id, state, principal;

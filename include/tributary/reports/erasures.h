@@ -9,8 +9,6 @@
 namespace tributary::reports {
 
 inline constexpr size_t kLongestErasureFilter = 16 << 20;
-// A cluster that lacks an erasure so long after another has got it was down, and will never get it.
-inline constexpr TimestampMs kLongestErasureOrderMs = 120'000;
 
 // One kind of copy of a topic's records, such as the logs on one broker.
 struct ErasurePlace {
@@ -28,17 +26,31 @@ struct ErasurePlace {
   void give_up(std::string reason) {
     if (state == kDone) state = kImpossible, why = std::move(reason);
   }
-  void note_missed_order(TimestampMs age_ms) {
-    std::string reason =
-        "its cluster has not got this erasure; if it was down, repeat 'tributary platform erase'";
-    age_ms > kLongestErasureOrderMs ? give_up(std::move(reason)) : hold(std::move(reason));
-  }
   void fields(auto& f) {
     f("name", name, "state", state, "why", why);
     if (f.has(searched > 0)) f("searched", searched);
     if (f.has(found > 0)) f("found", found);
     f("erased", erased);
   }
+};
+
+// Limits an erasure to the part of a topic that is a copy.
+struct ErasureScope {
+  std::vector<std::string> letters_of = {};  // if there are any, only the dead letters of these topics count
+  std::vector<Uuid> ids = {};  // if there are any, the copy was deleted, and the present topic is another one
+
+  bool is_whole() const { return letters_of.empty() && ids.empty(); }
+  bool widen(const ErasureScope& other);  // returns whether it has changed
+  void fields(auto& f) { f("letters_of", letters_of, "ids", ids); }
+  bool operator==(const ErasureScope&) const = default;
+};
+
+struct ErasedTopic {
+  std::string cluster_id, topic;
+  ErasureScope scope = {};
+
+  void fields(auto& f) { f("cluster_id", cluster_id, "topic", topic, "scope", scope); }
+  bool operator==(const ErasedTopic&) const = default;
 };
 
 // The erasure of one topic. It is stored for good, so it says nothing about the records.
@@ -56,6 +68,8 @@ struct Erasure {
   std::vector<std::string> links = {};  // whose sources have got the same erasure
   std::vector<ErasurePlace> places = {};
   int64_t clean_passes = 0;  // see ErasureSelector::passes
+  ErasureScope scope = {};
+  bool is_forced = false;  // a cluster that gets it later may lose a surprising share of a topic
 
   std::string_view state() const {
     if (is_cancelled) return "cancelled";
@@ -68,7 +82,7 @@ struct Erasure {
       step);
     f("cancelled", is_cancelled, "names", names, "follows_links", follows_links, "links", links, "places",
       places);
-    f("clean_passes", clean_passes);
+    f("clean_passes", clean_passes, "scope", scope, "forced", is_forced);
   }
 };
 
@@ -84,8 +98,10 @@ struct ErasedKey {
 // Says which records of one topic are erased. Brokers keep it only while they need it.
 struct ErasureSelector {
   std::string topic;
-  std::vector<std::string> origins = {};     // the topics of this cluster from which it gets records
-  std::vector<std::string> letters_of = {};  // if there are any, only the dead letters of these topics count
+  std::vector<std::string> origins = {};  // the topics of this cluster from which it gets records
+  ErasureScope scope = {};
+  bool is_gone = false;        // neither the cluster nor the store has the name, so there is nothing to erase
+  std::string objection = {};  // why it must not be erased unless it is named
   std::string id = {}, filter = {};
   // The topic that has had the name at the last search, and where its partitions ended. Later records stay.
   Uuid topic_id = {};
@@ -98,7 +114,8 @@ struct ErasureSelector {
   int64_t passes = 0;
 
   void fields(auto& f) {
-    f("topic", topic, "origins", origins, "letters_of", letters_of, "id", id, "filter", filter);
+    f("topic", topic, "origins", origins, "scope", scope, "gone", is_gone, "objection", objection);
+    f("id", id, "filter", filter);
     f("topic_id", topic_id, "ends", ends, "keys", keys, "revision", revision, "final", is_final, "passes",
       passes);
   }
@@ -127,6 +144,9 @@ struct ErasureSurvey {
   }
 };
 
+// Returns why the result of a search needs a second confirmation, or an empty text.
+std::string surprise_in(const ErasureSelector& selector, const ErasureSurvey& survey, std::string_view where);
+
 struct ErasureCall {
   // For clients. All but the last take time: their reply is not `is_ready` until a poll with their token is.
   static constexpr std::string_view kTopics = "topics", kSearch = "search", kBegin = "begin",
@@ -140,8 +160,11 @@ struct ErasureCall {
   Erasure erasure = {};
   std::vector<ErasureSelector> selectors = {};
   int64_t token = 0;
+  std::vector<ErasedTopic> elsewhere = {};  // what the erasure has, also in other clusters
 
-  void fields(auto& f) { f("ask", ask, "erasure", erasure, "selectors", selectors, "token", token); }
+  void fields(auto& f) {
+    f("ask", ask, "erasure", erasure, "selectors", selectors, "token", token, "elsewhere", elsewhere);
+  }
 };
 
 struct ErasureReply {
@@ -150,11 +173,13 @@ struct ErasureReply {
   std::vector<Erasure> erasures = {};
   bool is_ready = true;
   std::string fault = {};
-  int32_t code = 0;  // of the fault: an Errc
+  int32_t code = 0;             // of the fault: an Errc
+  std::string cluster_id = {};  // in the replies to kTopics and kStatus
 
+  std::vector<ErasedTopic> topics() const;  // of the selectors and the erasures
   void fields(auto& f) {
     f("selectors", selectors, "survey", survey, "erasures", erasures, "ready", is_ready);
-    f("fault", fault, "code", code);
+    f("fault", fault, "code", code, "cluster_id", cluster_id);
   }
 };
 std::string to_reply_text(const Result<ErasureReply>& reply);

@@ -30,6 +30,17 @@ void check_replicas(const control::TopicPtr& before, const control::TopicPtr& af
   }
 }
 
+void add_earlier_archives(const control::Image& image, const std::string& archive, ErasureSurvey& survey) {
+  const auto earlier =
+      erasure::earlier_archives(image.find_config(control::ResourceType::kBroker, ""), archive);
+  for (const auto& [key, name] : earlier)
+    survey.places.emplace_back("earlier archive")
+        .give_up(
+            fmt::format("brokers have also stored records in {}. Delete this cluster's objects there, run "
+                        "'tributary config unset --broker-defaults {}', and repeat the erasure",
+                        name, key));
+}
+
 }  // namespace
 
 Result<ErasureSurvey> ClusterSurvey::ask_disks(std::string_view ask, const ErasureSelector& selector) {
@@ -57,6 +68,7 @@ Result<ErasureSurvey> ClusterSurvey::ask_disks(std::string_view ask, const Erasu
 Status ClusterSurvey::visit_store(const ErasureSelector& selector, bool erases, erasure::CleanObjects& clean,
                                   ErasureSurvey& survey) {
   ArchiveService& archive = service_.archive;
+  add_earlier_archives(*service_.image(), archive.store ? archive.store->name() : "", survey);
   if (!archive.store) return {};
   if (const Status allowed = erases ? archive.hold_watch->allow_writes() : Status(); !allowed) {
     survey.places.emplace_back("archive").hold(allowed.error().message);
@@ -99,6 +111,7 @@ Result<ErasureSurvey> ClusterSurvey::search_once(ErasureSelector& selector) {
 Result<ErasureSurvey> ClusterSurvey::search(ErasureSelector& selector) {
   const control::TopicPtr topic = service_.image()->find_topic(selector.topic);
   if (topic) selector.topic_id = topic->id, selector.ends.clear();
+  if (topic && !selector.scope.ids.empty()) selector.ends.resize(topic->partitions.size(), 0);
   // No topic has this ID, so all that have had the name count as earlier ones.
   if (selector.topic_id == Uuid()) selector.topic_id.bytes.fill(0xff);
   ++selector.revision;

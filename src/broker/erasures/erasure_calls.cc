@@ -2,6 +2,7 @@
 
 #include "archive/hold_watch.h"
 #include "erasures/cluster_survey.h"
+#include "erasures/copy_notes.h"
 #include "erasures/disk_eraser.h"
 #include "erasures/erasure_origins.h"
 #include "erasures/erasure_rounds.h"
@@ -43,20 +44,24 @@ Status check_erasable(const Access& access, const std::string& topic) {
 // A cluster that awaits recovery does not know yet which of its archived topics are copies.
 Result<ErasureReply> list_topics_of(ErasureService& service, const ErasureCall& call, const GoesOn&) {
   if (service.archive.store) TRIBUTARY_TRY(service.archive.hold_watch->allow_writes());
+  TRIBUTARY_TRY(service.notes->catch_up());
   const control::ImagePtr image = service.image();
   TRIBUTARY_ASSIGN(const auto cluster, describe_topics(service, *image, true));
-  TRIBUTARY_ASSIGN(auto selectors, erasure::find_topics(cluster, call.erasure));
-  return ErasureReply{std::move(selectors)};
+  TRIBUTARY_ASSIGN(auto selectors, erasure::find_topics(cluster, call.erasure, call.elsewhere));
+  return ErasureReply{.selectors = std::move(selectors), .cluster_id = service.node.cluster_id};
 }
 
 Result<ErasureReply> search_topic(ErasureService& service, const ErasureCall& call, const GoesOn& goes_on) {
   ErasureReply reply{call.selectors};
   ErasureSelector& selector = reply.selectors.front();
   TRIBUTARY_TRY(erasure::compile_filter(selector.filter));
-  TRIBUTARY_ASSIGN(reply.survey, ClusterSurvey(service, call.erasure.names, goes_on).search(selector));
+  std::vector<std::string> topics = call.erasure.names;
+  for (const reports::ErasedTopic& one : call.elsewhere)
+    if (one.cluster_id == service.node.cluster_id) topics.push_back(one.topic);
+  TRIBUTARY_ASSIGN(reply.survey, ClusterSurvey(service, std::move(topics), goes_on).search(selector));
   Erasure planned = call.erasure;
-  planned.topic = selector.topic;
-  TRIBUTARY_ASSIGN(const auto sources, unreached_sources(service, planned));
+  std::tie(planned.topic, planned.scope) = std::tie(selector.topic, selector.scope);
+  TRIBUTARY_ASSIGN(const auto sources, unreached_sources(service, planned, call.elsewhere));
   reply.survey.places.append_range(sources);
   return reply;
 }
@@ -75,7 +80,7 @@ Result<ErasureReply> begin_erasure(ErasureService& service, const ErasureCall& c
     TRIBUTARY_TRY(erasure::compile_filter(selector.filter));
     selector.id = call.erasure.id;
     Erasure begun = call.erasure;
-    begun.topic = selector.topic;
+    std::tie(begun.topic, begun.scope) = std::tie(selector.topic, selector.scope);
     changes.emplace_back(erasure::erasure_key(begun), erasure::to_setting(begun));
     selectors.push_back(std::move(selector));
   }
@@ -184,7 +189,8 @@ class ErasureCaller {
   }
 
   Result<ErasureReply> status() const {
-    ErasureReply reply{.erasures = erasure::read_erasures(image_, call_.erasure.id)};
+    ErasureReply reply{.erasures = erasure::read_erasures(image_, call_.erasure.id),
+                       .cluster_id = service_.node.cluster_id};
     // A part of a proof must not pass for the whole.
     for (Erasure& one : reply.erasures) {
       if (!is_hidden(one)) continue;
@@ -225,7 +231,8 @@ class ErasureCaller {
                      .begun_ms = service_.node.clock.wall_ms(),
                      .names = asked.names,
                      .follows_links = asked.follows_links,
-                     .links = asked.links};
+                     .links = asked.links,
+                     .is_forced = asked.is_forced};
     std::vector<std::string> changes;
     changes.reserve(call_.selectors.size());
     for (const ErasureSelector& one : call_.selectors)

@@ -1,5 +1,7 @@
 #include "erasures/erasure_origins.h"
 
+#include "erasures/missed_orders.h"
+
 namespace tributary::broker {
 namespace {
 
@@ -14,10 +16,14 @@ ErasurePlace place_of_source(const erasure::Source& source, const Erasure& erasu
         "in all clusters");
   } else if (!std::ranges::contains(erasure.links, source.name.link)) {
     place.give_up("it is not in the platform file, and may be Apache Kafka; delete the records there");
-  } else if (!std::ranges::contains(erasure.names, source.name.topic)) {
-    place.give_up("that topic was not named, so it keeps its records");
   }
   return place;
+}
+
+// For a source that has no part in the erasure. A named topic is then not in its cluster.
+void note_left_out(const erasure::Source& source, const Erasure& erasure, ErasurePlace& place) {
+  if (!source.is_gone && !std::ranges::contains(erasure.names, source.name.topic))
+    place.give_up("that topic was not named, so it keeps its records");
 }
 
 // Decides whether a topic may take its next pass.
@@ -35,17 +41,33 @@ struct Pass {
   bool is_last() const { return have_all_ended || taken + 1 >= 2 * std::ssize(erasure.links); }
 };
 
-void check_source(ErasureService& service, const erasure::Source& source, Pass& pass, ErasurePlace& place) {
-  const Erasure& erasure = pass.erasure;
-  const auto there = service.peers->ask_source(source.name.link, erasure.id);
-  if (!there && there.error().code == Errc::kUnsupported) return place.give_up(there.error().message);
-  if (!there) return place.hold(there.error().message);
-  const auto own = std::ranges::find(*there, source.name.topic, &Erasure::topic);
-  if (own == there->end()) {
-    if (!source.is_gone) place.note_missed_order(service.node.clock.wall_ms() - erasure.begun_ms);
+// The command gives the order to one cluster after the other.
+Result<reports::ErasureReply> erasure_at(ErasureService& service, const std::string& link,
+                                         const Erasure& erasure, const std::string& filter,
+                                         const GoesOn& goes_on) {
+  constexpr TimestampMs kLongestOrderMs = 20'000;
+  const reports::ErasureCall status{std::string(reports::ErasureCall::kStatus), {erasure.id, {}}};
+  auto there = service.peers->ask_source(link, status, goes_on);
+  if (!there || !there->erasures.empty()) return there;
+  if (std::abs(service.node.clock.wall_ms() - erasure.begun_ms) < kLongestOrderMs)
+    return fail(Errc::kBusy, "its cluster has not got this erasure yet");
+  TRIBUTARY_ASSIGN(const bool has_part, pass_on_order(service, link, erasure, filter, goes_on));
+  return has_part ? fail(Errc::kBusy, "its cluster has just got this erasure") : there;
+}
+
+void check_source(const erasure::Source& source, const Result<reports::ErasureReply>& there, Pass& pass,
+                  ErasurePlace& place) {
+  if (!there) {
+    const Errc code = there.error().code;
+    const bool lasts = code == Errc::kUnsupported || code == Errc::kDenied || code == Errc::kTooLarge;
+    return lasts ? place.give_up(there.error().message) : place.hold(there.error().message);
+  }
+  const auto own = std::ranges::find(there->erasures, source.name.topic, &Erasure::topic);
+  if (own == there->erasures.end()) {
+    note_left_out(source, pass.erasure, place);
   } else if (own->is_cancelled) {
     place.give_up("the erasure was cancelled there");
-  } else if (pass.waits_for(*own)) {
+  } else if (!source.is_left && pass.waits_for(*own)) {
     place.hold("the erasure is still running there");
   }
 }
@@ -73,7 +95,7 @@ Result<std::vector<erasure::Source>> find_sources(ErasureService& service, const
 Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
                               const reports::ErasureSelector& selector,
                               const std::vector<reports::ErasureCopy>& copies,
-                              std::map<std::string, Offset>& goals) {
+                              std::map<std::string, Offset>& goals, const GoesOn& goes_on) {
   Origins origins;
   Pass pass{erasure, selector.passes};
   bool has_awaited = !selector.origins.empty();
@@ -86,9 +108,14 @@ Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
   for (const erasure::Source& source : sources) {
     ErasurePlace& place = origins.places.emplace_back(place_of_source(source, erasure));
     if (place.state != ErasurePlace::kDone) continue;
-    has_awaited = true;
     const bool has_ended_there = selector.is_final;
-    check_source(service, source, pass, place);
+    const auto there = erasure_at(service, source.name.link, erasure, selector.filter, goes_on);
+    if (!there && there.error().code == Errc::kCancelled) return tl::unexpected(there.error());
+    if (there) origins.elsewhere.append_range(there->topics());
+    check_source(source, there, pass, place);
+    if (source.is_left && place.state == ErasurePlace::kDone) origins.places.pop_back();
+    if (source.is_left) continue;
+    has_awaited = true;
     // The source may be down again, but it has had its erasure.
     if (has_ended_there && place.state == ErasurePlace::kPending) place = {place.name};
     if (!has_ended_there && place.state == ErasurePlace::kDone)
@@ -100,12 +127,16 @@ Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
   return origins;
 }
 
-Result<std::vector<ErasurePlace>> unreached_sources(ErasureService& service, const Erasure& erasure) {
+Result<std::vector<ErasurePlace>> unreached_sources(ErasureService& service, const Erasure& erasure,
+                                                    const std::vector<reports::ErasedTopic>& elsewhere) {
   TRIBUTARY_ASSIGN(const auto sources, find_sources(service, erasure));
   std::vector<ErasurePlace> places;
-  for (const erasure::Source& source : sources)
-    if (ErasurePlace place = place_of_source(source, erasure); place.state != ErasurePlace::kDone)
-      places.push_back(std::move(place));
+  for (const erasure::Source& source : sources) {
+    ErasurePlace place = place_of_source(source, erasure);
+    if (!std::ranges::contains(elsewhere, source.name.topic, &reports::ErasedTopic::topic))
+      note_left_out(source, erasure, place);
+    if (place.state != ErasurePlace::kDone) places.push_back(std::move(place));
+  }
   return places;
 }
 

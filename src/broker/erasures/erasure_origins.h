@@ -11,15 +11,17 @@ struct Origins {
   std::vector<reports::ErasurePlace> places;
   bool have_passed = false;  // just now, so the selector needs new ends
   bool is_last_pass = true;
+  std::vector<reports::ErasedTopic> elsewhere;  // all that the erasure has in the clusters of the sources
 };
 // `copies` are those of the last round. `goals` is what this function keeps from one round to the next.
 // Blocks.
 Result<Origins> check_origins(ErasureService& service, const reports::Erasure& erasure,
                               const reports::ErasureSelector& selector,
                               const std::vector<reports::ErasureCopy>& copies,
-                              std::map<std::string, Offset>& goals);
+                              std::map<std::string, Offset>& goals, const GoesOn& goes_on);
 // Returns the sources that an erasure is not going to reach, for a preview.
-Result<std::vector<reports::ErasurePlace>> unreached_sources(ErasureService& service,
-                                                             const reports::Erasure& erasure);
+Result<std::vector<reports::ErasurePlace>> unreached_sources(
+    ErasureService& service, const reports::Erasure& erasure,
+    const std::vector<reports::ErasedTopic>& elsewhere);
 
 }  // namespace tributary::broker

@@ -5,7 +5,6 @@
 #include "links/links.h"
 #include "shard/ask_shard.h"
 #include "tributary/archive/topic_manifest.h"
-#include "tributary/client/cluster.h"
 #include "tributary/control/share_settings.h"
 #include "tributary/wire/own_tags.h"
 #include "tributary/wire/setting_checksum.h"
@@ -114,8 +113,7 @@ ErasurePeers::Replies ErasurePeers::ask_all(ErasureCall call, const GoesOn& goes
   return replies;
 }
 
-Result<std::vector<reports::Erasure>> ErasurePeers::ask_source(const std::string& link,
-                                                               const std::string& id) {
+Result<client::ClusterOptions> ErasurePeers::options_of(const std::string& link) {
   std::promise<Result<client::ClusterOptions>> found;
   net::post(service_.node.control, [&] {
     const LinkAgent* agent = service_.archive.links.agents->agent_of(link);
@@ -127,16 +125,28 @@ Result<std::vector<reports::Erasure>> ErasurePeers::ask_source(const std::string
                                                         .security = agent->security()};
                         }));
   });
-  TRIBUTARY_ASSIGN(client::ClusterOptions options, found.get_future().get());
-  const std::string text = to_text(ErasureCall{std::string(ErasureCall::kStatus), {id, {}}});
-  wire::DescribeConfigsRequest request;
-  request.unknown_tags.add(wire::kErasureCallTag, as_bytes(text));
+  return found.get_future().get();
+}
+
+Result<ErasureReply> ErasurePeers::ask_source(const std::string& link, ErasureCall call,
+                                              const GoesOn& goes_on) {
+  TRIBUTARY_ASSIGN(client::ClusterOptions options, options_of(link));
   client::Cluster source(std::move(options));
-  TRIBUTARY_ASSIGN(const auto answer, source.ask<wire::DescribeConfigsResponse>(client::kAnyBroker, request));
-  const auto tag = wire::find_own_tag(answer->unknown_tags, wire::kErasureCallTag);
-  TRIBUTARY_ASSIGN(ErasureReply reply,
-                   reports::read_erasure_reply(tag.transform([](ByteView bytes) { return as_text(bytes); })));
-  return std::move(reply.erasures);
+  TRIBUTARY_ASSIGN(const auto metadata, source.metadata(std::vector<std::string>{}));
+  if (metadata.brokers.empty()) return fail(Errc::kBusy, "no broker is running there");
+  call.token = static_cast<int64_t>(Random::from_system().next() >> 1);
+  const int32_t broker = metadata.brokers[static_cast<size_t>(call.token) % metadata.brokers.size()].id;
+  for (int round = 0;; ++round) {
+    const std::string text = to_text(call);
+    wire::DescribeConfigsRequest request;
+    request.unknown_tags.add(wire::kErasureCallTag, as_bytes(text));
+    TRIBUTARY_ASSIGN(const auto answer, source.ask<wire::DescribeConfigsResponse>(broker, request));
+    const auto tag = wire::find_own_tag(answer->unknown_tags, wire::kErasureCallTag);
+    auto reply = reports::read_erasure_reply(tag.transform([](ByteView bytes) { return as_text(bytes); }));
+    if (!reply || reply->is_ready) return reply;
+    if (!service_.pause(round) || !goes_on()) return fail(Errc::kCancelled, "the search was stopped");
+    call = {.ask = std::string(ErasureCall::kPoll), .token = call.token};
+  }
 }
 
 Status ErasurePeers::store(const control::Image& image, const Changes& changes) {

@@ -3,6 +3,8 @@
 #include "archive/broker_reports.h"
 #include "erasures/errands.h"
 #include "links/link_report.h"
+#include "tributary/client/cluster.h"
+#include "tributary/erasure/reach.h"
 #include "tributary/erasure/rules.h"
 
 namespace tributary::broker {
@@ -21,15 +23,17 @@ class ErasurePeers {
   using Replies = std::map<NodeId, Result<reports::ErasureReply>>;
   // Asks every registered broker, and waits until each is ready or has failed.
   Replies ask_all(reports::ErasureCall call, const GoesOn& goes_on);
-  // Returns the erasures with this ID that the source of a link has.
-  Result<std::vector<reports::Erasure>> ask_source(const std::string& link, const std::string& id);
+  // Makes a client's call to the source of a link, with the link's credentials, and waits until it is ready.
+  Result<reports::ErasureReply> ask_source(const std::string& link, reports::ErasureCall call,
+                                           const GoesOn& goes_on);
 
   // Changes the settings together, and only if they are what they were in `image`. Null deletes one. Returns
   // when this broker's metadata has the change.
-  using Changes = std::vector<std::pair<std::string, std::optional<std::string>>>;
+  using Changes = erasure::Settings;
   Status store(const control::Image& image, const Changes& changes);
 
  private:
+  Result<client::ClusterOptions> options_of(const std::string& link);
   Result<reports::ErasureReply> ask(const control::Image& image, NodeId id, const std::string& text);
 
   ErasureService& service_;

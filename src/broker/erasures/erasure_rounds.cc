@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include "erasures/cluster_survey.h"
+#include "erasures/copy_notes.h"
 #include "erasures/erasure_origins.h"
 #include "erasures/selector_files.h"
 #include "tributary/link/plan.h"
@@ -219,28 +220,37 @@ Status ErasureRounds::search_again(const Erasure& erasure, ErasureSelector& sele
   return spread_selectors(service_, {selector}, goes_on);
 }
 
-// A restore, a replay or a failback may have copied the records to another topic meanwhile.
-Status ErasureRounds::add_new_copies(const Erasure& erasure, const ErasureSelector& selector,
-                                     const GoesOn& goes_on) {
+// A restore, a replay or a failback may have copied the records to another topic meanwhile, and a source may
+// have copies that were not known at first. Returns places for those that it must not erase.
+Result<std::vector<ErasurePlace>> ErasureRounds::add_new_copies(
+    const Erasure& erasure, const ErasureSelector& selector,
+    const std::vector<reports::ErasedTopic>& elsewhere, const GoesOn& goes_on) {
+  TRIBUTARY_TRY(service_.notes->catch_up());
   const control::ImagePtr image = service_.image();
   TRIBUTARY_ASSIGN(const auto cluster, describe_topics(service_, *image, false));
-  TRIBUTARY_ASSIGN(auto selectors, erasure::find_topics(cluster, erasure));
+  TRIBUTARY_ASSIGN(auto found, erasure::find_topics(cluster, erasure, elsewhere));
   const std::vector<std::string> known = topics_of(*image, erasure.id);
-  std::erase_if(selectors, [&](const ErasureSelector& one) {
-    return std::ranges::contains(known, one.topic) || !std::ranges::contains(one.origins, erasure.topic);
-  });
-  if (selectors.empty()) return {};
+  std::vector<ErasurePlace> refused;
+  std::vector<ErasureSelector> selectors;
   ErasurePeers::Changes changes;
-  for (ErasureSelector& one : selectors) {
+  for (ErasureSelector& one : found) {
+    if (one.is_gone || std::ranges::contains(known, one.topic)) continue;
+    if (!one.objection.empty()) {
+      refused.emplace_back("copies in " + one.topic).give_up(one.objection);
+      continue;
+    }
     std::tie(one.id, one.filter) = std::tie(selector.id, selector.filter);
     Erasure added = erasure;
-    added.topic = one.topic;
+    std::tie(added.topic, added.scope) = std::tie(one.topic, one.scope);
     added.places.clear();
     added.clean_passes = 0;
     changes.emplace_back(erasure::erasure_key(added), erasure::to_setting(added));
+    selectors.push_back(std::move(one));
   }
+  if (selectors.empty()) return refused;
   TRIBUTARY_TRY(spread_selectors(service_, std::move(selectors), goes_on));
-  return service_.peers->store(*image, changes);
+  TRIBUTARY_TRY(service_.peers->store(*image, changes));
+  return refused;
 }
 
 Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<ErasurePlace>& places) {
@@ -256,7 +266,10 @@ Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<Er
     return {};
   }
   const control::TopicPtr topic = service_.image()->find_topic(erasure.topic);
-  if (topic && topic->id != selector->topic_id) TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
+  if (topic && topic->id != selector->topic_id) {
+    if (selector->revision > 0) selector->scope.ids.clear();  // it may be a restore of the deleted copy
+    TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
+  }
   if (std::exchange(memory.revision, selector->revision) != selector->revision) memory.clean.clear();
   TRIBUTARY_ASSIGN(auto survey, ClusterSurvey(service_, topics_of(*service_.image(), erasure.id), goes_on)
                                     .erase(*selector, memory.clean));
@@ -265,8 +278,10 @@ Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<Er
     memory.idle_rounds = 0;
   if (!has_pending(places)) erasure.clean_passes = selector->passes + 1;
   TRIBUTARY_ASSIGN(const auto origins,
-                   check_origins(service_, erasure, *selector, survey.copies, memory.goals));
+                   check_origins(service_, erasure, *selector, survey.copies, memory.goals, goes_on));
   places.append_range(origins.places);
+  TRIBUTARY_ASSIGN(const auto refused, add_new_copies(erasure, *selector, origins.elsewhere, goes_on));
+  places.append_range(refused);
   if (origins.have_passed) {
     selector->is_final = origins.is_last_pass;
     ++selector->passes;
@@ -275,7 +290,7 @@ Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<Er
     TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
     return fail(Errc::kBusy, "the next round takes the records that have been copied meanwhile");
   }
-  return has_pending(places) ? Status() : add_new_copies(erasure, *selector, goes_on);
+  return {};
 }
 
 }  // namespace tributary::broker

@@ -37,8 +37,9 @@ class ErasureRounds {
                                                          const GoesOn& goes_on);
   Status search_again(const reports::Erasure& erasure, reports::ErasureSelector& selector,
                       const GoesOn& goes_on);
-  Status add_new_copies(const reports::Erasure& erasure, const reports::ErasureSelector& selector,
-                        const GoesOn& goes_on);
+  Result<std::vector<reports::ErasurePlace>> add_new_copies(
+      const reports::Erasure& erasure, const reports::ErasureSelector& selector,
+      const std::vector<reports::ErasedTopic>& elsewhere, const GoesOn& goes_on);
   Status close(reports::Erasure& erasure);
   void tell_of_delays(const std::vector<reports::Erasure>& erasures, bool coordinates);
 

@@ -1,5 +1,6 @@
 #include "erasures/erasure_service.h"
 
+#include "erasures/copy_notes.h"
 #include "erasures/disk_eraser.h"
 #include "erasures/erasure_peers.h"
 #include "erasures/erasure_rounds.h"
@@ -21,11 +22,13 @@ void ErasureService::open(const BrokerOptions& options) {
   for_clients = std::make_unique<Errands>(*this);
   for_brokers = std::make_unique<Errands>(*this);
   rounds = std::make_unique<ErasureRounds>(*this);
+  notes = std::make_unique<CopyNotes>(*this);
 }
 
 void ErasureService::start() {
   pool.start();
   rounds->wake();
+  notes->wake();
 }
 
 // The flag of the archive ends the calls to the store.
@@ -44,6 +47,7 @@ void ErasureService::follow(const control::ImagePtr& image) {
   const control::ImagePtr before = std::exchange(image_, image);
   lock.unlock();
   rounds->on_image(before.get(), *image);
+  notes->on_image(before, *image);
 }
 
 control::ImagePtr ErasureService::image() const {

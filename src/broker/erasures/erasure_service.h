@@ -6,6 +6,7 @@
 
 namespace tributary::broker {
 
+class CopyNotes;
 class DiskEraser;
 class ErasurePeers;
 class ErasureRounds;
@@ -40,6 +41,7 @@ class ErasureService {
   std::unique_ptr<DiskEraser> disks;
   std::unique_ptr<Errands> for_clients, for_brokers;
   std::unique_ptr<ErasureRounds> rounds;
+  std::unique_ptr<CopyNotes> notes;
   TaskQueue calls{pool, 2};
 
  private:

@@ -1,5 +1,6 @@
 #include "security/denied_items.h"
 
+#include "tributary/control/describe_settings.h"
 #include "tributary/control/image.h"
 #include "tributary/link/account.h"
 #include "tributary/link/definition.h"
@@ -78,7 +79,8 @@ bool steers_links(std::string_view name) {
       link::kRewindConfigPrefix,   link::kGatherConfigPrefix, link::kLinkedConfigPrefix,
       link::kAccountConfigPrefix,  link::kWaiverConfigPrefix, link::kHoldKey,
       link::kRecoveryConfigPrefix, link::kFailbackPrefix,     link::kCutPrefix,
-      link::kStandbyPrefix,        "tributary.audit.",        "tributary.erasure."};
+      link::kStandbyPrefix,        "tributary.audit.",        "tributary.erasure.",
+      control::kCopiedPrefix};
   return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return name.starts_with(prefix); });
 }
 
@@ -87,7 +89,7 @@ bool changes_links(const Access&,
   return std::ranges::any_of(resource.configs, [](const auto& config) { return steers_links(config.name); });
 }
 
-// This request also removes the settings that it does not name. The end of a hold is noted again if needed.
+// This request also removes the settings that it does not name. What is about the archive is noted again.
 bool changes_links(const Access& access, const wire::AlterConfigsRequest::AlterConfigsResource& resource) {
   const control::ConfigMap* present =
       access.image()->find_config(ResourceType::kBroker, resource.resource_name);
@@ -95,7 +97,8 @@ bool changes_links(const Access& access, const wire::AlterConfigsRequest::AlterC
                              [](const auto& config) { return steers_links(config.name); }) ||
          (present != nullptr && std::ranges::any_of(*present, [](const auto& config) {
             return steers_links(config.first) && config.first != link::kNoHoldKey &&
-                   config.first != link::kCheckedArchivesKey;
+                   config.first != link::kCheckedArchivesKey &&
+                   !config.first.starts_with(control::kUsedArchivePrefix);
           }));
 }
 

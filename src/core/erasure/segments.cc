@@ -208,7 +208,10 @@ Status visit_segments(StoreVisit& visit, ErasurePlace& place) {
     };
     visit.sieve.notes_keys |=
         !visit.terms.erases && (has("cleanup.policy", "compact") || has("tributary.table", "latest"));
-    TRIBUTARY_TRY(check_origin(visit, described.manifest, place));
+    const reports::ErasureSelector& selector = visit.sieve.selector();
+    const bool is_spared = !selector.scope.ids.empty() && topic.id == selector.topic_id;
+    if (!is_spared && selector.scope.letters_of.empty())
+      TRIBUTARY_TRY(check_origin(visit, described.manifest, place));
     TRIBUTARY_TRY(load_lists(visit, topic));
     for (const int32_t partition : folder.partitions)
       TRIBUTARY_TRY(PartitionSegments(visit, topic, partition, place, tally).run());

@@ -52,7 +52,7 @@ Status Sieve::check_awaited() const {
 bool Sieve::is_meant_letter(const wire::RecordView& record) const {
   const auto names_origin = [this](const wire::Header& header) {
     return std::ranges::contains(kLetterTopicHeaders, header.key) && header.value &&
-           std::ranges::contains(selector_.letters_of, as_text(*header.value));
+           std::ranges::contains(selector_.scope.letters_of, as_text(*header.value));
   };
   return std::ranges::any_of(wire::decode_headers(record).value_or(std::vector<wire::Header>()),
                              names_origin);
@@ -83,7 +83,6 @@ std::vector<reports::ErasedKey> Sieve::noted_keys() const {
 }
 
 Result<Sieve::Verdict> Sieve::judge(const link::FilteredRecord& record) {
-  if (!selector_.letters_of.empty() && !is_meant_letter(*record.record)) return Verdict::kStays;
   const link::Verdict verdict = filter_.evaluate(record, scratch_);
   if (verdict == link::Verdict::kUndecided)
     return fail(Errc::kBusy, "a schema cannot be read now: " + scratch_.why_undecided().message);
@@ -103,7 +102,8 @@ Result<bool> Sieve::sift(int32_t partition, Offset end, const wire::BatchView& b
     const link::FilteredRecord one{&*record,      wire::timestamp_of(batch, *record),
                                    partition,     batch.base_offset() + record->offset_delta,
                                    plain.bytes(), {terms_.catalog, selector_.topic}};
-    TRIBUTARY_ASSIGN(const Verdict verdict, one.offset < end ? judge(one) : Verdict::kStays);
+    const bool counts = one.offset < end && (selector_.scope.letters_of.empty() || is_meant_letter(*record));
+    TRIBUTARY_ASSIGN(const Verdict verdict, counts ? judge(one) : Verdict::kStays);
     if (one.offset < end && ++tally_.searched % 4096 == 0) TRIBUTARY_TRY(check_awaited());
     if (verdict == Verdict::kUndecided && tally_.undecided++ == 0)
       tally_.first_undecided = {partition, one.offset};
@@ -122,14 +122,15 @@ Result<bool> Sieve::sift(int32_t partition, Offset end, const wire::BatchView& b
 }
 
 Result<std::optional<bool>> Sieve::takes(const formats::RowContent& row) {
-  if (!selector_.letters_of.empty()) return std::nullopt;
   if (reads_.headers || (reads_.value && !row.has_bytes_of_value))
     return has_erased_key(row.partition, row.offset, row.key) ? std::optional(true) : std::nullopt;
   const wire::RecordView record{.key = row.key, .value = row.value, .headers = {}};
   TRIBUTARY_ASSIGN(
       const Verdict verdict,
       judge({&record, row.timestamp, row.partition, row.offset, {}, {terms_.catalog, selector_.topic}}));
-  return verdict == Verdict::kUndecided ? std::nullopt : std::optional(verdict == Verdict::kGoes);
+  if (verdict == Verdict::kStays) return false;
+  // Only its headers tell whose dead letter it is.
+  return verdict == Verdict::kGoes && selector_.scope.letters_of.empty() ? std::optional(true) : std::nullopt;
 }
 
 void add_tally(reports::ErasurePlace& place, const Sieve::Tally& tally) {

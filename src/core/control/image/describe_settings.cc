@@ -169,7 +169,8 @@ SettingKind kind_of_setting(std::string_view name) {
       {"tributary.gather.", SettingKind::kOfTopic},  {"tributary.hold.", SettingKind::kOwn},
       {"tributary.recovery.", SettingKind::kOwn},    {"tributary.audit.", SettingKind::kOwn},
       {"tributary.failback.", SettingKind::kOwn},    {"tributary.cut.", SettingKind::kOwn},
-      {"tributary.standby.", SettingKind::kOwn},     {"tributary.erasure.", SettingKind::kState}};
+      {"tributary.standby.", SettingKind::kOwn},     {"tributary.erasure.", SettingKind::kState},
+      {kCopiedPrefix, SettingKind::kState}};
   for (const auto& [prefix, kind] : kPrefixes)
     if (name.starts_with(prefix)) return kind;
   const config::Setting* setting = config::find_setting(name);

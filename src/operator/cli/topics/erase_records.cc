@@ -104,7 +104,7 @@ Status erase_records(Session& session, std::vector<ErasureSite>& sites, const Er
   session.out.flush();
   TRIBUTARY_TRY(confirm_erasure(session, plan, options));
   const std::string id = new_erasure_id();
-  if (const Status begun = begin_erasure(sites, plan, id); !begun)
+  if (const Status begun = begin_erasure(sites, plan, id, options.force); !begun)
     return fail(begun.error().code,
                 fmt::format("{}; 'tributary erasure status {}' shows whether it has begun",
                             begun.error().message, id));
@@ -114,7 +114,10 @@ Status erase_records(Session& session, std::vector<ErasureSite>& sites, const Er
   TRIBUTARY_ASSIGN(const ErasureProof proof,
                    prove_erasure(session, sites, id, is_whole ? wait : wait.zero()));
   if (!is_whole)
-    session.report.warn_last("a cluster has not got the erasure; repeat this command when all answer again");
+    session.report.warn_last(fmt::format(
+        "a cluster has not got the erasure. When all answer again, 'tributary platform erasure FILE {}' "
+        "shows whether a link has passed it on, or whether you have to repeat this command",
+        id));
   if (!session.out.json()) session.out.print("\n");
   show_result(session, proof, ErasureOptions(), print_erasure_proof);
   return {};

@@ -4,6 +4,7 @@
 
 #include "archive/restored_users.h"
 #include "topics/declared_topics.h"
+#include "tributary/control/describe_settings.h"
 #include "tributary/ops/archives.h"
 #include "tributary/ops/configs.h"
 #include "tributary/ops/links.h"
@@ -62,6 +63,20 @@ Status restore_configs(Session& session, const std::vector<ConfigChange>& change
   return {};
 }
 
+// An erasure has to find the restored copies of a topic. A recovery gets these notes with the other state.
+Status restore_copy_notes(Session& session, const Json& items) {
+  constexpr size_t kMostAtOnce = 200;
+  std::vector<ConfigChange> changes;
+  for (const Json& item : items) {
+    if (const std::string name(text_in(item, "name"));
+        item["type"] == "state" && name.starts_with(control::kCopiedPrefix))
+      changes.push_back({ConfigOperation::kSet, name, std::string(text_in(item, "value"))});
+  }
+  for (const auto some : changes | std::views::chunk(kMostAtOnce))
+    TRIBUTARY_TRY(change_records(session, "the notes on copies", {some.begin(), some.end()}));
+  return {};
+}
+
 }  // namespace
 
 Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster,
@@ -85,6 +100,7 @@ Status restore_settings(Session& session, const RestoreOptions& options, const s
           {ConfigOperation::kSet, std::string(text_in(item, "name")), std::string(text_in(item, "value"))});
   }
   if (!changes.empty()) TRIBUTARY_TRY(restore_configs(session, changes, options, is_held));
+  if (!options.is_recovery && !options.dry_run) TRIBUTARY_TRY(restore_copy_notes(session, *items));
   return restore_users(session, options, cluster, *items);
 }
 

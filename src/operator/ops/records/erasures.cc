@@ -19,8 +19,6 @@ using reports::ErasureCall;
 using reports::ErasurePlace;
 using reports::ErasureReply;
 
-constexpr int64_t kSurprisingPercent = 1;
-
 Result<ErasureReply> send_erasure_call(Cluster& cluster, int32_t broker, const ErasureCall& call) {
   const std::string text = to_text(call);
   wire::DescribeConfigsRequest request;
@@ -73,27 +71,41 @@ Result<std::optional<ErasureReply>> call_site(
   return std::nullopt;
 }
 
-ErasureCall call_about(std::string_view ask, const ErasureSite& site, const std::vector<std::string>& names) {
-  return {std::string(ask),
-          {.id = {}, .topic = {}, .names = names, .follows_links = !site.name.empty(), .links = site.links}};
+ErasureCall call_about(std::string_view ask, const ErasureSite& site, const ErasurePlan& plan) {
+  return {.ask = std::string(ask),
+          .erasure = {.id = {},
+                      .topic = {},
+                      .names = plan.names,
+                      .follows_links = !site.name.empty(),
+                      .links = site.links},
+          .elsewhere = plan.reached};
 }
 
-// A copy in one cluster can be the source of a link in another one, so this repeats until it finds no new
-// name.
+// Returns whether that changes anything.
+bool add_reached(ErasurePlan& plan, const reports::ErasedTopic& topic) {
+  for (reports::ErasedTopic& known : plan.reached)
+    if (known.cluster_id == topic.cluster_id && known.topic == topic.topic)
+      return known.scope.widen(topic.scope);
+  plan.reached.push_back(topic);
+  return true;
+}
+
+// A copy in one cluster can be the source of a link in another one, so this repeats until nothing is added.
 Status find_erased_topics(std::vector<ErasureSite>& sites, ErasurePlan& plan) {
-  for (size_t known = 0; std::exchange(known, plan.names.size()) < plan.names.size();) {
+  for (bool has_grown = true; std::exchange(has_grown, false);) {
     plan.topics.clear();
-    const std::vector<std::string> names = plan.names;
     for (size_t site = 0; site < sites.size(); ++site) {
       TRIBUTARY_ASSIGN(const auto reply,
-                       call_site(sites[site], call_about(ErasureCall::kTopics, sites[site], names)));
-      for (const reports::ErasureSelector& one : reply.value_or(ErasureReply()).selectors) {
-        plan.topics.push_back({site, one, {}});
-        if (sites.size() > 1 && one.letters_of.empty() && !std::ranges::contains(plan.names, one.topic))
-          plan.names.push_back(one.topic);
-      }
+                       call_site(sites[site], call_about(ErasureCall::kTopics, sites[site], plan)));
+      if (!reply) continue;
+      for (const reports::ErasureSelector& one : reply->selectors)
+        if (!one.is_gone) plan.topics.push_back({site, one, {}});
+      for (const reports::ErasedTopic& one : reply->topics())
+        has_grown |= add_reached(plan, one) && sites.size() > 1;
     }
   }
+  for (const ErasurePlan::Topic& one : plan.topics)
+    if (!one.selector.objection.empty()) return fail(Errc::kInvalidArgument, one.selector.objection);
   return {};
 }
 
@@ -113,12 +125,9 @@ void note_surprises(const std::vector<ErasureSite>& sites, ErasurePlan& plan) {
   int64_t found = 0;
   for (const auto& [site, selector, survey] : plan.topics) {
     for (const ErasurePlace& place : survey.places) found += place.found;
-    // A side topic has few records, so one customer's share of it says little.
-    if (selector.origins.empty() && survey.found * 100 > survey.searched * kSurprisingPercent)
-      plan.surprises.push_back(
-          fmt::format("the filter matches {} of the {} records of {}{}{}, which is more than {}%",
-                      survey.found, survey.searched, selector.topic, sites[site].name.empty() ? "" : " in ",
-                      sites[site].name, kSurprisingPercent));
+    const std::string where = sites[site].name.empty() ? "" : " in " + sites[site].name;
+    if (std::string why = reports::surprise_in(selector, survey, where); !why.empty())
+      plan.surprises.push_back(std::move(why));
   }
   if (found == 0)
     plan.surprises.emplace_back(
@@ -130,7 +139,9 @@ void add_erasure(ErasureProof& proof, const std::string& cluster, const Erasure&
   if (std::ranges::find(kRanks, erasure.state()) > std::ranges::find(kRanks, proof.state))
     proof.state = erasure.state();
   proof.id = erasure.id;
-  if (proof.principal.empty()) proof.principal = erasure.principal, proof.begun_ms = erasure.begun_ms;
+  // A cluster that has got the order from a link knows only the link's user.
+  if (proof.principal.empty() || erasure.begun_ms < proof.begun_ms)
+    proof.principal = erasure.principal, proof.begun_ms = erasure.begun_ms;
   proof.ended_ms = proof.state == ErasurePlace::kPending ? 0 : std::max(proof.ended_ms, erasure.ended_ms);
   for (const ErasurePlace& place : erasure.places) proof.rows.push_back({cluster, erasure.topic, place});
   const bool shows_why = std::ranges::contains(erasure.places, ErasurePlace::kPending, &ErasurePlace::state);
@@ -143,37 +154,39 @@ void add_erasure(ErasureProof& proof, const std::string& cluster, const Erasure&
   }
 }
 
-// A cluster of a platform has no part in an erasure only if it has none of its topics.
-Status check_left_out(ErasureSite& site, const std::vector<std::string>& names, TimestampMs now,
-                      ErasureProof& proof) {
-  TRIBUTARY_ASSIGN(const auto reply, call_site(site, call_about(ErasureCall::kTopics, site, names)));
+// A cluster of a platform has no part in an erasure only if it has none of its topics. It can still get the
+// order from a cluster that has not finished.
+Status check_left_out(ErasureSite& site, const ErasurePlan& plan, ErasureProof& proof) {
+  TRIBUTARY_ASSIGN(const auto reply, call_site(site, call_about(ErasureCall::kTopics, site, plan)));
   for (const reports::ErasureSelector& one : reply.value_or(ErasureReply()).selectors) {
+    if (one.is_gone) continue;
     ErasurePlace& place = proof.rows.emplace_back(site.name, one.topic, ErasurePlace{"all places"}).place;
-    place.note_missed_order(now - proof.begun_ms);
-    if (place.state == ErasurePlace::kPending) proof.state = ErasurePlace::kPending;
+    proof.state == ErasurePlace::kPending
+        ? place.hold("its cluster has not got this erasure yet")
+        : place.give_up("its cluster has not got this erasure; repeat 'tributary platform erase'");
     if (proof.state == ErasurePlace::kDone) proof.state = "incomplete";
   }
   return {};
 }
 
-Result<ErasureProof> read_proof(std::vector<ErasureSite>& sites, const std::string& id, TimestampMs now) {
+Result<ErasureProof> read_proof(std::vector<ErasureSite>& sites, const std::string& id) {
   ErasureProof proof{id, "", "", 0, 0, {}};
-  std::vector<std::string> names;
+  ErasurePlan plan;
   std::vector<ErasureSite*> left_out;
   for (ErasureSite& site : sites) {
     site.fault.reset();
-    TRIBUTARY_ASSIGN(const auto reply, call_site(site, {std::string(ErasureCall::kStatus), {id, {}}}));
-    bool has_it = false;
-    for (const Erasure& one : reply.value_or(ErasureReply()).erasures) {
-      if (one.id != id) continue;
+    TRIBUTARY_ASSIGN(auto reply, call_site(site, {std::string(ErasureCall::kStatus), {id, {}}}));
+    if (!reply) continue;
+    std::erase_if(reply->erasures, [&](const Erasure& one) { return one.id != id; });
+    for (const Erasure& one : reply->erasures) {
       add_erasure(proof, site.name, one);
-      has_it = true;
-      if (one.names.size() > names.size()) names = one.names;
+      if (!one.names.empty()) plan.names = one.names;
     }
-    if (reply && !has_it) left_out.push_back(&site);
+    plan.reached.append_range(reply->topics());
+    if (reply->erasures.empty()) left_out.push_back(&site);
   }
   for (ErasureSite* site : left_out)
-    if (!names.empty()) TRIBUTARY_TRY(check_left_out(*site, names, now, proof));
+    if (!plan.names.empty()) TRIBUTARY_TRY(check_left_out(*site, plan, proof));
   for (const ErasureSite& site : sites)
     if (site.fault) proof.state = ErasurePlace::kPending, proof.rows.push_back(row_of_fault(site));
   if (proof.state == ErasurePlace::kPending) proof.ended_ms = 0;
@@ -222,19 +235,22 @@ Json to_json(const ErasureProof& proof) {
 
 Result<ErasurePlan> plan_erasure(Session& session, std::vector<ErasureSite>& sites,
                                  const std::vector<std::string>& topics, const std::string& filter) {
-  ErasurePlan plan{topics, {}, {}, {}};
+  ErasurePlan plan{topics, {}, {}, {}, {}};
   TRIBUTARY_TRY(find_erased_topics(sites, plan));
   const bool has_all =
       std::ranges::none_of(sites, [](const ErasureSite& site) { return site.fault.has_value(); });
   for (const std::string& name : topics) {
-    const auto has_it = [&](const ErasurePlan::Topic& one) { return one.selector.topic == name; };
+    // The copies of a deleted topic can remain.
+    const auto has_it = [&](const ErasurePlan::Topic& one) {
+      return one.selector.topic == name || std::ranges::contains(one.selector.origins, name);
+    };
     if (has_all && std::ranges::none_of(plan.topics, has_it))
       return fail(Errc::kNotFound, fmt::format("there is no topic {}, and the archive has none", name));
   }
   WaitNotes notes(session.report);
   for (auto& [index, selector, survey] : plan.topics) {
     ErasureSite& site = sites[index];
-    ErasureCall call = call_about(ErasureCall::kSearch, site, plan.names);
+    ErasureCall call = call_about(ErasureCall::kSearch, site, plan);
     call.selectors.emplace_back(selector).filter = filter;
     const std::string where = site.name.empty() ? "" : " in " + site.name;
     TRIBUTARY_ASSIGN(auto reply, call_site(site, call, [&] {
@@ -266,10 +282,12 @@ void report_unsearched(Session& session, const ErasurePlan& plan) {
 
 std::string new_erasure_id() { return fmt::format("{:012x}", Random::from_system().next() >> 16); }
 
-Status begin_erasure(std::vector<ErasureSite>& sites, const ErasurePlan& plan, const std::string& id) {
+Status begin_erasure(std::vector<ErasureSite>& sites, const ErasurePlan& plan, const std::string& id,
+                     bool is_forced) {
   for (size_t index = 0; index < sites.size(); ++index) {
-    ErasureCall call = call_about(ErasureCall::kBegin, sites[index], plan.names);
+    ErasureCall call = call_about(ErasureCall::kBegin, sites[index], plan);
     call.erasure.id = id;
+    call.erasure.is_forced = is_forced;
     for (const ErasurePlan::Topic& one : plan.topics)
       if (one.site == index) call.selectors.push_back(one.selector);
     if (!call.selectors.empty()) TRIBUTARY_TRY(call_site(sites[index], call));
@@ -285,7 +303,7 @@ Result<ErasureProof> prove_erasure(Session& session, std::vector<ErasureSite>& s
   WaitNotes notes(session.report);
   ErasureProof proof;
   for (bool waits = true; waits;) {
-    TRIBUTARY_ASSIGN(proof, read_proof(sites, id, session.now()));
+    TRIBUTARY_ASSIGN(proof, read_proof(sites, id));
     const auto pending = std::ranges::find(proof.rows, ErasurePlace::kPending,
                                            [](const ErasureRow& row) { return row.place.state; });
     waits = proof.state.empty() ? Cluster::pause(known_by)

@@ -1,5 +1,7 @@
 // An erasure takes one customer's records from every disk and every object, and leaves all others. Its proof
 // waits for what it cannot reach.
+#include <re2/re2.h>
+
 #include "scenarios/archived.h"
 #include "scenarios/failed_over.h"
 #include "unit/table/table_reader.h"
@@ -193,8 +195,68 @@ void target_of_a_replay(Site& site) {
   site.tool("replay orders --into again --name again");
   EVENTUALLY(has(site.tool("topic list"), "again"));
   site.expect_records("again", orders(0, 50));
+  site.tool("replay again --into between --wait");
+  site.tool("replay between --into last --wait");
+  site.tool("topic delete between");
   expect_state(site, erase(site), "done");
-  site.expect_records("again", orders(0, 50, false));
+  for (const char* topic : {"again", "last"}) site.expect_records(topic, orders(0, 50, false));
+  os::sleep(70 * kSecond);
+  expect_no_trace(site);
+}
+
+void name_of_a_deleted_copy_is_used_again(Site& site) {
+  use_bucket(site, ".*");
+  site.form();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 10));
+  site.tool("replay orders --into scratch --wait");
+  EVENTUALLY(!keys_with({"/scratch/", ".log"}).empty());
+  site.tool("replay scratch --into of-old --wait");
+  site.tool("topic delete scratch");
+  site.tool("topic create scratch -p 1");
+  const Words unrelated{R"({"customer":"secre\u0074"})"};
+  produce_plain(site, "scratch", unrelated);
+  site.tool("replay scratch --into of-new --wait");
+  expect_state(site, erase(site), "done");
+  site.expect_records("of-old", orders(0, 10, false));
+  for (const char* topic : {"scratch", "of-new"}) site.expect_records(topic, unrelated);
+  expect_no_trace(site);
+}
+
+void dead_letters_of_another_topic_stay(Site& site) {
+  site.form();
+  for (const char* topic : {"orders", "payments"}) site.tool("topic create {} -p 1", topic);
+  site.tool("topic create dlq.all -p 1 -c errors.deadletterqueue.group.enable=true");
+  const std::string other = R"({"customer":"secre\u0074"})";
+  site.feed(other + "\n").tool("produce dlq.all -z none -H __dlq.errors.topic=payments");
+  site.feed(orders(3, 4)[0] + "\n").tool("produce dlq.all -z none -H __dlq.errors.topic=orders");
+  produce_plain(site, "payments", {other});
+  site.tool("replay dlq.all --into payments --wait");
+  site.tool("config unset --topic dlq.all errors.deadletterqueue.group.enable");
+  expect_state(site, erase(site), "done");
+  site.expect_records("dlq.all", Words{other});
+  site.expect_records("payments", Words{other, other});
+  expect_no_trace(site);
+}
+
+void archive_has_moved(Site& site) {
+  use_bucket(site, "orders");
+  site.form();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 10));
+  wait_for_upload("orders", 10);
+  site.stop({1, 2, 3});
+  site.settings["tributary.archive.s3.prefix"] = "moved/";
+  site.form();
+  const std::string id = erase(site);
+  expect_state(site, id, "incomplete");
+  const std::string errors = site.attempt("erasure status {}", id).errors;
+  std::string way_out;
+  EXPECT(re2::RE2::PartialMatch(errors, "earlier archive.*'tributary (config unset [^']*)'", &way_out));
+  for (const std::string& key : keys_with({}))
+    if (!key.starts_with("moved/")) EXPECT(bucket().objects.remove(key));
+  site.tool("{}", way_out);
+  expect_state(site, erase(site), "done");
   expect_no_trace(site);
 }
 
@@ -272,7 +334,7 @@ void region_is_down_for_a_day(Site& site) {
   EXPECT(says(platform.run("erasure", id), 1, {"pending"}));
   platform.deploy("central");
   platform.start("eu");
-  WITHIN(5 * kMinute, platform.run("erasure", id).code == 0);
+  WITHIN(5 * kMinute, platform.run("erasure", id));
   expect_no_trace(site, {1, 2, 3, 4, 5, 6});
   for (const char* topic : {"eu.orders", "bids"})
     EXPECT(platform.values("central", topic) == sorted(orders(0, 40, false)));
@@ -285,6 +347,84 @@ void region_is_down_for_a_day(Site& site) {
   expect_no_trace(site, {1, 2, 3, 4, 5, 6});
 }
 
+void region_is_down_at_the_order(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1]["topics"] = "orders|again";
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  for (const char* topic : {"orders", "bids"}) produce_plain(eu, topic, orders(0, 20));
+  eu.tool("replay orders --into again --wait");
+  EVENTUALLY(centre.attempt("topic describe eu.again"));
+  EVENTUALLY(platform.values("central", "eu.again").size() == 20);
+  centre.tool("link pause eu");
+  for (const char* topic : {"orders", "bids"}) produce_plain(eu, topic, orders(20, 40));
+  site.kill(Platform::nodes("eu"));
+  centre.tool("link resume eu");
+  const std::string id = erase_everywhere(platform);
+  for (Node* node : site.cluster.nodes) node->machine.wall_offset += 24 * kHour;
+  os::sleep(3 * kMinute);
+  platform.deploy("central");
+  platform.start("eu");
+  WITHIN(5 * kMinute, platform.run("erasure", id));
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+  for (const char* topic : {"eu.orders", "bids"})
+    EXPECT(platform.values("central", topic) == sorted(orders(0, 40, false)));
+  EXPECT(platform.values("central", "eu.again") == sorted(orders(0, 20, false)));
+}
+
+void failed_over_region_gets_the_order(Site& site) {
+  Platform platform(site);
+  platform.begin();
+  produce_plain(platform.at("eu"), "orders", orders(0, 10));
+  EVENTUALLY(platform.at("central").attempt("topic describe eu.orders"));
+  EVENTUALLY(platform.values("central", "eu.orders").size() == 10);
+  site.kill(Platform::nodes("eu"));
+  EVENTUALLY(platform.run("failover", "eu"));
+  const std::string filter = R"(orders --filter 'contains("secret")' --no-confirm --wait 0s --output json)";
+  produce_plain(platform.at("central"), "eu.orders", Words(200, "other"));
+  const std::string careful = platform.run("erase", filter).json()["id"];
+  platform.start("eu");
+  WITHIN(5 * kMinute, says(platform.run("erasure", careful), 1, {"incomplete", "1 of the 10"}));
+  EXPECT(platform.values("eu", "orders").size() == 10);
+
+  site.kill(Platform::nodes("eu"));
+  const std::string forced = platform.run("erase", filter + " --force").json()["id"];
+  os::sleep(3 * kMinute);
+  platform.start("eu");
+  WITHIN(5 * kMinute, platform.run("erasure", forced));
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+}
+
+void copies_are_known_after_recoveries(Site& site) {
+  Platform platform(site);
+  platform.use_archive();
+  platform.link()["flows"].push_back(
+      {{"name", "all"}, {"topics", "orders"}, {"mode", "gather"}, {"into", "all"}});
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  produce_plain(eu, "orders", orders(0, 10));
+  EVENTUALLY(centre.attempt("topic describe all"));
+  EVENTUALLY(platform.values("central", "all").size() == 10);
+  platform.wait_until_archived("eu");
+  eu.tool("restore orders --into restored --wait");
+  eu.tool("replay orders --into replayed --wait");
+  platform.link()["flows"].erase(2);
+  platform.render();
+  platform.deploy("central");
+  for (const char* cluster : {"eu", "central", "eu"}) {
+    os::sleep(5 * kSecond);
+    platform.wait_until_archived(cluster);
+    platform.start_empty(cluster);
+    EVENTUALLY(platform.run("recover", cluster));
+  }
+  const std::string id = erase_everywhere(platform);
+  WITHIN(3 * kMinute, platform.run("erasure", id));
+  expect_no_trace(site, {1, 2, 3, 4, 5, 6});
+  for (const char* topic : {"restored", "replayed"})
+    EXPECT(platform.values("eu", topic) == sorted(orders(0, 10, false)));
+  EXPECT(platform.values("central", "all") == sorted(orders(0, 10, false)));
+}
+
 void records_that_a_failback_has_saved(Site& site) {
   Platform platform(site);
   fail_over_orders(platform);
@@ -294,7 +434,7 @@ void records_that_a_failback_has_saved(Site& site) {
   EVENTUALLY(platform.run("failback", "eu"));
   EXPECT(platform.values("eu", "orders.saved-1") == sorted(orders(0, 10)));
   const std::string id = erase_everywhere(platform);
-  WITHIN(5 * kMinute, platform.run("erasure", id).code == 0);
+  WITHIN(5 * kMinute, platform.run("erasure", id));
   EXPECT(platform.values("eu", "orders.saved-1") == sorted(orders(0, 10, false)));
   EXPECT(platform.values("eu", "orders").size() == 11 &&
          platform.values("eu", "orders") == platform.values("central", "eu.orders"));
@@ -320,7 +460,7 @@ void link_copies_on_through_erased_batches(Site& site) {
   WITHIN(3 * kMinute, says(platform.run("erasure", missed), 1) &&
                           has(platform.run("erasure", missed).output, "incomplete"));
   const std::string id = erase_everywhere(platform);
-  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  WITHIN(3 * kMinute, platform.run("erasure", id));
   expect_no_trace(site, {1, 2, 3, 4, 5, 6});
 }
 
@@ -344,7 +484,7 @@ void failback_copies_nothing_twice(Site& site) {
   platform.start("eu");
   EVENTUALLY(platform.run("failback", "eu"));
   const std::string id = erase_everywhere(platform);
-  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  WITHIN(3 * kMinute, platform.run("erasure", id));
   EXPECT(platform.values("central", "all") == sorted(orders(0, 20, false)));
   EXPECT(platform.values("eu", "orders") == sorted(orders(0, 20, false)));
   EVENTUALLY(platform.run("verify", "--deep"));
@@ -362,7 +502,7 @@ void region_was_failed_back_and_recovered(Site& site) {
   platform.start_empty("eu");
   EVENTUALLY(platform.run("recover", "eu"));
   const std::string id = erase_everywhere(platform);
-  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  WITHIN(3 * kMinute, platform.run("erasure", id));
   expect_no_trace(site, {1, 2, 3, 4, 5, 6});
   EVENTUALLY(platform.run("failover", "eu --handover"));
 }
@@ -387,7 +527,7 @@ void centre_awaits_recovery(Site& site) {
     EVENTUALLY(platform.values("central", topic) == sorted(orders(0, 10, false)));
   platform.start("eu");
   const std::string id = erase_everywhere(platform);
-  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  WITHIN(3 * kMinute, platform.run("erasure", id));
   os::sleep(3 * kMinute);  // for the erasure that the region has missed
   expect_no_trace(site, {1, 2, 3, 4, 5, 6});
 }
@@ -417,7 +557,7 @@ void links_compare_an_erased_last_batch(Site& site) {
   }
   EVENTUALLY(platform.values("central", "bids").size() == 4);
   const std::string id = erase_everywhere(platform);
-  WITHIN(3 * kMinute, platform.run("erasure", id).code == 0);
+  WITHIN(3 * kMinute, platform.run("erasure", id));
   for (const char* cluster : {"eu", "central"}) platform.deploy(cluster);
   EVENTUALLY(platform.run("failover", "eu"));
   EVENTUALLY(platform.run("failback", "eu"));
@@ -442,17 +582,31 @@ void decommissioned_broker_stays_in_the_proof(Site& site) {
   expect_state(site, erase(site), "done");
 }
 
-const Subject kSubject(
-    "erasures",
-    {SCENARIO(logs_lose_only_the_customer), SCENARIO(later_records_stay), SCENARIO(proof_waits_for_a_broker),
-     SCENARIO(cancelling_deletes_the_filter), SCENARIO(archive_files_and_table),
-     SCENARIO(deleted_topics_and_copies), SCENARIO(earlier_value_of_a_key_does_not_return),
-     SCENARIO(what_stays_is_named), SCENARIO(centre_has_started_with_another_archive),
-     SCENARIO(centre_awaits_recovery), SCENARIO(region_was_failed_back_and_recovered),
-     SCENARIO(links_compare_an_erased_last_batch), SCENARIO(link_copies_on_through_erased_batches),
-     SCENARIO(failback_copies_nothing_twice), SCENARIO(decommissioned_broker_stays_in_the_proof),
-     SCENARIO(region_is_down_for_a_day), SCENARIO(records_that_a_failback_has_saved),
-     SCENARIO(target_of_a_replay), SCENARIO(changed_values_need_a_second_confirmation)});
+const Subject kSubject("erasures", {SCENARIO(logs_lose_only_the_customer),
+                                    SCENARIO(later_records_stay),
+                                    SCENARIO(proof_waits_for_a_broker),
+                                    SCENARIO(cancelling_deletes_the_filter),
+                                    SCENARIO(archive_files_and_table),
+                                    SCENARIO(deleted_topics_and_copies),
+                                    SCENARIO(earlier_value_of_a_key_does_not_return),
+                                    SCENARIO(what_stays_is_named),
+                                    SCENARIO(centre_has_started_with_another_archive),
+                                    SCENARIO(centre_awaits_recovery),
+                                    SCENARIO(region_was_failed_back_and_recovered),
+                                    SCENARIO(links_compare_an_erased_last_batch),
+                                    SCENARIO(link_copies_on_through_erased_batches),
+                                    SCENARIO(failback_copies_nothing_twice),
+                                    SCENARIO(decommissioned_broker_stays_in_the_proof),
+                                    SCENARIO(region_is_down_for_a_day),
+                                    SCENARIO(records_that_a_failback_has_saved),
+                                    SCENARIO(target_of_a_replay),
+                                    SCENARIO(name_of_a_deleted_copy_is_used_again),
+                                    SCENARIO(dead_letters_of_another_topic_stay),
+                                    SCENARIO(archive_has_moved),
+                                    SCENARIO(region_is_down_at_the_order),
+                                    SCENARIO(failed_over_region_gets_the_order),
+                                    SCENARIO(copies_are_known_after_recoveries),
+                                    SCENARIO(changed_values_need_a_second_confirmation)});
 
 }  // namespace
 }  // namespace tributary::sim::daemon::erasures

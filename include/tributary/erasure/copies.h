@@ -1,0 +1,53 @@
+// Which topics have copies of the records of which others. Links, replays and restores come and go, but their
+// copies stay. So the cluster notes each for good in its dynamic configuration, which a recovery restores:
+//
+//   tributary.copied.INTO/…      a Copy
+//   tributary.copied.@CHECKSUM   the name of an object store that has been its archive
+#pragma once
+#include <set>
+
+#include "tributary/control/describe_settings.h"
+#include "tributary/link/definition.h"
+
+namespace tributary::erasure {
+
+struct Copy {
+  std::string into;
+  std::string topic;  // empty: any topic, whose dead letters share groups write
+  // Both are empty if `topic` is in this cluster. A restore from another one has link::kArchiveLink.
+  std::string link = {}, cluster_id = {};
+  std::string letters_of = {};  // the source whose dead letters a link has written instead of into `topic`
+  // Of the topics with these two names that have taken part, the last one last. Empty: not known.
+  std::vector<Uuid> ids = {}, source_ids = {};
+
+  bool is_local() const { return link.empty(); }
+  bool is_of_letters() const { return topic.empty() || !letters_of.empty(); }
+  void fields(auto& f) {
+    f("into", into, "topic", topic, "link", link, "cluster_id", cluster_id, "letters_of", letters_of);
+    f("ids", ids, "source_ids", source_ids);
+  }
+  bool operator==(const Copy&) const = default;
+};
+
+struct ClusterTopics {
+  const control::Image& image;
+  std::string cluster_id;
+  std::set<std::string> names = {};          // of the topics that exist, or that the store has
+  std::set<std::string> letter_topics = {};  // of share groups
+  std::vector<link::LinkDefinition> links = {};
+
+  const control::ConfigMap* settings() const { return image.find_config(control::ResourceType::kBroker, ""); }
+};
+
+// Returns, by the names of their settings, those that are noted and those that the cluster shows now.
+Result<std::map<std::string, Copy>> read_copies(const ClusterTopics& cluster);
+
+using Settings = std::vector<std::pair<std::string, std::optional<std::string>>>;
+// Returns the settings that `present` lacks for these copies, and for the archive unless its name is empty.
+Settings missing_notes(std::map<std::string, Copy> copies, const std::string& archive,
+                       const control::ConfigMap* present);
+// Returns the names of the other archives that are noted, by the names of their settings.
+std::map<std::string, std::string> earlier_archives(const control::ConfigMap* settings,
+                                                    const std::string& archive);
+
+}  // namespace tributary::erasure

@@ -1,0 +1,35 @@
+// Keeps the notes on which topics have copies (erasure/copies.h) up to date.
+#pragma once
+#include "erasures/erasure_service.h"
+#include "tributary/erasure/copies.h"
+
+namespace tributary::broker {
+
+class CopyNotes {
+ public:
+  explicit CopyNotes(ErasureService& service) : service_(service), job_(service.pool, [this] { run(); }) {}
+
+  // Any thread.
+  void on_image(const control::ImagePtr& before, const control::Image& now);
+  void wake() { job_.run_now(); }
+  // Notes the copies of the links that have just been deleted. Blocks.
+  Status catch_up();
+
+ private:
+  // A short replay may be gone before the job runs.
+  struct DeletedLinks {
+    control::ImagePtr image;  // the last one that has them
+    std::vector<link::LinkDefinition> links;
+  };
+
+  void run();
+  Status note_present();
+  Status store(const std::map<std::string, erasure::Copy>& copies, const std::string& archive);
+
+  ErasureService& service_;
+  Mutex catching_up_, mutex_;
+  std::deque<DeletedLinks> deleted_ GUARDED_BY(mutex_);
+  JobPool::Job job_;
+};
+
+}  // namespace tributary::broker

@@ -1,0 +1,169 @@
+#include "tributary/erasure/copies.h"
+
+#include <fmt/format.h>
+
+#include "tributary/archive/hourly_topic.h"
+#include "tributary/base/crc32c.h"
+#include "tributary/base/name_patterns.h"
+#include "tributary/link/account.h"
+#include "tributary/link/mirror_topic.h"
+#include "tributary/reports/report.h"
+
+namespace tributary::erasure {
+namespace {
+
+using Copies = std::map<std::string, Copy>;
+
+std::string key_of(const Copy& copy) {
+  return fmt::format("{}{}/{}/{}/{}/{}", control::kCopiedPrefix, copy.into, copy.topic, copy.link,
+                     copy.cluster_id, copy.letters_of);
+}
+
+auto settings_with(const control::ConfigMap& settings, std::string_view prefix) {
+  return std::ranges::subrange(settings.lower_bound(prefix), settings.end()) |
+         std::views::take_while([prefix](const auto& one) { return one.first.starts_with(prefix); });
+}
+
+void join_ids(std::vector<Uuid>& ids, const std::vector<Uuid>& more) {
+  constexpr size_t kMostIds = 32;
+  for (const Uuid& id : more)
+    if (!id.is_zero() && !std::ranges::contains(ids, id)) ids.push_back(id);
+  if (ids.size() > kMostIds) ids.erase(ids.begin(), ids.end() - kMostIds);
+}
+
+void join(Copies& copies, Copy copy) {
+  const auto ids = std::exchange(copy.ids, {}), source_ids = std::exchange(copy.source_ids, {});
+  Copy& known = copies.try_emplace(key_of(copy), copy).first->second;
+  join_ids(known.ids, ids);
+  join_ids(known.source_ids, source_ids);
+}
+
+class PresentCopies {
+ public:
+  PresentCopies(const ClusterTopics& cluster, Copies& copies) : cluster_(cluster), copies_(copies) {}
+
+  void add_all() {
+    for (const std::string& topic : cluster_.letter_topics) add({topic, ""});
+    for (const link::LinkDefinition& link : cluster_.links) {
+      if (link.cluster_id == cluster_.cluster_id) add_replay(link);
+      add_accounts(link);
+    }
+    link::MirrorTopics::read(cluster_.settings(), {})
+        ->for_each([this](const std::string& name, const link::MirrorTopic& one) { add_mirror(name, one); });
+  }
+
+ private:
+  Uuid id_of(const std::string& name) const {
+    const control::TopicPtr topic = cluster_.image.find_topic(name);
+    return topic ? topic->id : Uuid();
+  }
+
+  // Without an ID, it is about the topic that has the name now.
+  void add(Copy copy, Uuid id = {}) {
+    if (id.is_zero()) id = id_of(copy.into);
+    if (id.is_zero()) return;
+    copy.ids = {id};
+    if (copy.cluster_id == cluster_.cluster_id) copy.link = copy.cluster_id = "";
+    join(copies_, std::move(copy));
+  }
+
+  void add_of_link(const link::LinkDefinition& link, Copy copy, const Uuid& id = {}) {
+    for (const link::FlowDefinition& flow : link.flows)
+      if (!flow.dead_letter.empty())
+        add({.into = flow.dead_letter, .topic = copy.into, .letters_of = copy.topic});
+    add(std::move(copy), id);
+  }
+
+  // A link within the cluster has no accounts.
+  void add_replay(const link::LinkDefinition& link) {
+    for (const link::FlowDefinition& flow : link.flows) {
+      const auto patterns = NamePatterns::compile(flow.topics, flow.exclude);
+      if (flow.name.starts_with('@') || !patterns) continue;
+      for (const std::string& topic : cluster_.names) {
+        if (patterns->match(topic))
+          add_of_link(link, {.into = link::destination_of(link, flow, topic),
+                             .topic = topic,
+                             .source_ids = {flow.replay ? flow.replay->topic_id : id_of(topic)}});
+      }
+    }
+  }
+
+  void add_accounts(const link::LinkDefinition& link) {
+    for (const auto& [name, account] : link::LinkAccounts::read(link.name, cluster_.settings()).topics) {
+      for (const link::Generation& one : account.generations)
+        add_of_link(link, {name.into, name.topic, link.name, one.cluster_id, {}, {}, {one.topic_id}},
+                    account.into_id);
+    }
+  }
+
+  // A topic that is restored under its own name has what the earlier one had.
+  void add_mirror(const std::string& name, const link::MirrorTopic& mirror) {
+    const Uuid id = mirror.describes(id_of(name)) ? id_of(name) : mirror.own_id;
+    if (id.is_zero() || mirror.link.empty()) return;
+    if (mirror.link != link::kArchiveLink)
+      add({name, mirror.topic, mirror.link, mirror.cluster_id, {}, {}, {mirror.topic_id}}, id);
+    const auto origin = archive::HourlyTopic::parse(mirror.predecessor_of(id));
+    if (!origin || !mirror.restores(id)) return;
+    if (origin->name != name)
+      return add(
+          {name, origin->name, std::string(link::kArchiveLink), origin->cluster_id, {}, {}, {origin->id}},
+          id);
+    const std::string prefix = fmt::format("{}{}/", control::kCopiedPrefix, name);
+    for (auto at = copies_.lower_bound(prefix); at != copies_.end() && at->first.starts_with(prefix); ++at)
+      if (std::ranges::contains(at->second.ids, origin->id)) join_ids(at->second.ids, {id});
+  }
+
+  const ClusterTopics& cluster_;
+  Copies& copies_;
+};
+
+}  // namespace
+
+Result<Copies> read_copies(const ClusterTopics& cluster) {
+  Copies copies;
+  const control::ConfigMap none;
+  for (const auto& [key, text] :
+       settings_with(cluster.settings() != nullptr ? *cluster.settings() : none, control::kCopiedPrefix)) {
+    if (key.starts_with(control::kUsedArchivePrefix)) continue;
+    Copy copy;
+    if (!reports::Reader().read(text, copy) || key_of(copy) != key)
+      return fail(Errc::kCorruption,
+                  fmt::format("it is not known which topics have copies, because {0} is malformed; remove it "
+                              "with 'tributary config unset --broker-defaults {0}'",
+                              key));
+    join(copies, std::move(copy));
+  }
+  PresentCopies(cluster, copies).add_all();
+  return copies;
+}
+
+Settings missing_notes(Copies copies, const std::string& archive, const control::ConfigMap* present) {
+  const auto text_of = [&](const std::string& key) {
+    return present != nullptr ? present->value_of(key) : nullptr;
+  };
+  Settings missing;
+  for (auto& [key, copy] : copies) {
+    const std::string* text = text_of(key);
+    Copy noted;
+    if (text != nullptr && !reports::Reader().read(*text, noted)) continue;
+    // `copies` may be older than the note.
+    Copy joined = noted;
+    join_ids(joined.ids, copy.ids);
+    join_ids(joined.source_ids, copy.source_ids);
+    if (text == nullptr || joined != noted) missing.emplace_back(key, reports::to_text(text ? joined : copy));
+  }
+  const std::string key = fmt::format("{}{:08x}", control::kUsedArchivePrefix, crc32c(as_bytes(archive)));
+  if (!archive.empty() && text_of(key) == nullptr) missing.emplace_back(key, archive);
+  return missing;
+}
+
+std::map<std::string, std::string> earlier_archives(const control::ConfigMap* settings,
+                                                    const std::string& archive) {
+  std::map<std::string, std::string> earlier;
+  if (settings == nullptr) return earlier;
+  for (const auto& [key, name] : settings_with(*settings, control::kUsedArchivePrefix))
+    if (name != archive) earlier.emplace(key, name);
+  return earlier;
+}
+
+}  // namespace tributary::erasure

@@ -1,0 +1,172 @@
+#include "tributary/erasure/reach.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include "tributary/base/name_patterns.h"
+#include "tributary/link/aside_topic.h"
+#include "tributary/link/mirror_topic.h"
+
+namespace tributary::erasure {
+namespace {
+
+using reports::ErasedTopic;
+using reports::Erasure;
+using reports::ErasureScope;
+using reports::ErasureSelector;
+
+// A link has no accounts until its source has answered, also after a recovery. The source may lack the
+// topics.
+std::vector<link::AccountName> presumed_copies(const ClusterTopics& cluster, const Erasure& erasure) {
+  std::vector<link::AccountName> names;
+  for (const link::LinkDefinition& link : cluster.links) {
+    if (!erasure.follows_links || link.cluster_id == cluster.cluster_id ||
+        !link::LinkAccounts::read(link.name, cluster.settings()).topics.empty())
+      continue;
+    for (const link::FlowDefinition& flow : link.flows) {
+      const auto patterns = NamePatterns::compile(flow.topics, flow.exclude);
+      for (const std::string& topic : erasure.names)
+        if (!flow.name.starts_with('@') && patterns && patterns->match(topic))
+          names.push_back({link.name, link::destination_of(link, flow, topic), topic});
+    }
+  }
+  return names;
+}
+
+bool has_records_in(const Copy& copy, const ErasureScope& source) {
+  return source.ids.empty() || copy.source_ids.empty() ||
+         std::ranges::find_first_of(copy.source_ids, source.ids) != copy.source_ids.end();
+}
+
+class TopicSearch {
+ public:
+  TopicSearch(const ClusterTopics& cluster, const Erasure& erasure, const std::vector<ErasedTopic>& elsewhere,
+              std::vector<Copy> copies)
+      : cluster_(cluster), erasure_(erasure), elsewhere_(elsewhere), copies_(std::move(copies)) {
+    for (const auto& [link, into, topic] : presumed_copies(cluster, erasure))
+      copies_.push_back({into, topic, link});
+  }
+
+  std::vector<ErasureSelector> run() && {
+    for (const std::string& name : erasure_.names) add(name, {});
+    for (const Copy& copy : copies_)
+      if (const auto scope = scope_elsewhere(copy)) follow(copy, *scope);
+    // A topic's scope can grow after its copies have been added.
+    while (std::exchange(has_grown_, false))
+      for (size_t next = 0; next < found_.size(); ++next) add_copies_of(ErasureSelector(found_[next]));
+    for (ErasureSelector& one : found_) {
+      one.is_gone = !cluster_.names.contains(one.topic);
+      if (!one.is_gone) one.objection = objection_to(one);
+    }
+    return std::move(found_);
+  }
+
+ private:
+  bool is_named(const std::string& topic) const { return std::ranges::contains(erasure_.names, topic); }
+  auto find(this auto& self, const std::string& topic) {
+    return std::ranges::find(self.found_, topic, &ErasureSelector::topic);
+  }
+
+  // Returns null unless the source of the copy is in another cluster, and is erased there.
+  std::optional<ErasureScope> scope_elsewhere(const Copy& copy) const {
+    if (copy.is_local() || !erasure_.follows_links) return std::nullopt;
+    if (is_named(copy.topic)) return ErasureScope();
+    const auto source = std::ranges::find_if(elsewhere_, [&](const ErasedTopic& one) {
+      return one.topic == copy.topic && one.cluster_id == copy.cluster_id;
+    });
+    return source != elsewhere_.end() ? std::optional(source->scope) : std::nullopt;
+  }
+
+  // Only an earlier topic becomes an origin, so no two wait for each other.
+  void add(const std::string& topic, const ErasureScope& scope, const std::string& origin = {}) {
+    auto at = find(topic);
+    if (at == found_.end()) has_grown_ = true, at = found_.insert(at, {.topic = topic, .scope = scope});
+    has_grown_ |= at->scope.widen(scope);
+    if (find(origin) < at && !std::ranges::contains(at->origins, origin)) at->origins.push_back(origin);
+  }
+
+  // Dead letters keep their headers in every copy.
+  void follow(const Copy& copy, const ErasureScope& source, const std::string& origin = {}) {
+    if (!has_records_in(copy, source) || (copy.is_of_letters() && !source.letters_of.empty())) return;
+    ErasureScope scope{source.letters_of};
+    if (copy.is_of_letters()) scope.letters_of = {copy.topic.empty() ? origin : copy.letters_of};
+    const control::TopicPtr present = cluster_.image.find_topic(copy.into);
+    if (present && !std::ranges::contains(copy.ids, present->id)) scope.ids = copy.ids;
+    add(copy.into, scope, origin);
+  }
+
+  void add_copies_of(const ErasureSelector& source) {
+    static const re2::RE2 kSideEnding(R"(\.(?:saved|kept)-\d+|\.unparsable)");
+    const std::string& topic = source.topic;
+    const ErasureScope letters{source.scope.letters_of};
+    for (auto name = cluster_.names.upper_bound(topic);
+         name != cluster_.names.end() && name->starts_with(topic); ++name)
+      if (re2::RE2::FullMatch(name->substr(topic.size()), kSideEnding)) add(*name, letters, topic);
+    if (const std::string aside = link::aside_of(topic); cluster_.names.contains(aside))
+      add(aside, letters, topic);
+    for (const Copy& copy : copies_) {
+      const bool takes_letters = copy.topic.empty() && copy.into != topic && cluster_.names.contains(topic);
+      if (copy.is_local() && (copy.topic == topic || takes_letters)) follow(copy, source.scope, topic);
+    }
+  }
+
+  // A filter cannot tell from which source a record of an aggregate topic has come.
+  std::string objection_to(const ErasureSelector& selector) const {
+    if (is_named(selector.topic) || !selector.scope.is_whole()) return {};
+    const control::TopicPtr present = cluster_.image.find_topic(selector.topic);
+    for (const Copy& copy : copies_) {
+      if (copy.into != selector.topic || copy.is_of_letters() ||
+          (present && !copy.ids.empty() && !std::ranges::contains(copy.ids, present->id)))
+        continue;
+      const bool is_erased =
+          copy.is_local() ? find(copy.topic) != found_.end() : scope_elsewhere(copy).has_value();
+      if (!is_erased && !is_named(copy.topic))
+        return fmt::format(
+            "{0} has copies of these records, but also the records of {1}{2}. To erase the matching records "
+            "of all its sources, name {0} too",
+            copy.into, copy.topic, copy.is_local() ? "" : " from link " + copy.link);
+    }
+    return {};
+  }
+
+  const ClusterTopics& cluster_;
+  const Erasure& erasure_;
+  const std::vector<ErasedTopic>& elsewhere_;
+  std::vector<Copy> copies_;
+  std::vector<ErasureSelector> found_;
+  bool has_grown_ = false;
+};
+
+}  // namespace
+
+Result<std::vector<ErasureSelector>> find_topics(const ClusterTopics& cluster, const Erasure& erasure,
+                                                 const std::vector<ErasedTopic>& elsewhere) {
+  TRIBUTARY_ASSIGN(auto copies, read_copies(cluster));
+  return TopicSearch(cluster, erasure, elsewhere,
+                     std::move(copies) | std::views::values | std::ranges::to<std::vector>())
+      .run();
+}
+
+// A promoted mirror gets no more records. But its source may be a region that has missed the erasure.
+std::vector<Source> sources_of(const ClusterTopics& cluster, const Erasure& erasure) {
+  std::vector<Source> sources;
+  if (!erasure.scope.is_whole()) return sources;
+  const auto mirrors = link::MirrorTopics::read(cluster.settings(), {});
+  const link::MirrorTopic* mirror = mirrors->find(erasure.topic);
+  for (const link::LinkDefinition& link : cluster.links) {
+    const bool has_left =
+        mirror != nullptr && mirror->link == link.name && has_left_its_source(mirror->state);
+    if (has_left && !std::ranges::contains(erasure.links, link.name)) continue;
+    for (const auto& [name, account] : link::LinkAccounts::read(link.name, cluster.settings()).topics) {
+      if (name.into != erasure.topic || account.generations.empty()) continue;
+      const link::Generation& last = account.generations.back();
+      if (last.cluster_id != cluster.cluster_id)
+        sources.push_back({name, last.gone_ms > 0 && !last.is_hidden, has_left});
+    }
+  }
+  for (link::AccountName& name : presumed_copies(cluster, erasure))
+    if (name.into == erasure.topic) sources.push_back({std::move(name), true});
+  return sources;
+}
+
+}  // namespace tributary::erasure
