@@ -18,6 +18,7 @@
 #include "tributary/ops/topics.h"
 #include "tributary/wire/messages/create_topics.h"
 #include "tributary/wire/messages/describe_configs.h"
+#include "tributary/wire/setting_checksum.h"
 
 namespace tributary::ops {
 namespace {
@@ -194,14 +195,16 @@ Result<bool> join_twin(Session& session, const ArchiveSource& source, RestoreOrd
 }
 
 // The record comes first: it keeps clients from writing to the topic before its records are there. If the
-// controller does not answer, the topic may exist, and the record stays for the next attempt.
+// controller does not answer, the topic may exist, and the record stays for the next attempt. Fails with
+// kExists if the record is no longer `present`.
 Result<bool> create_paused(Session& session, const RestoreOptions& options, const ArchiveSource& source,
-                           RestoreOrder& order) {
+                           const std::string& present, RestoreOrder& order) {
   const std::string key = mirror_key(order.into);
-  TRIBUTARY_ASSIGN(const bool noted,
-                   change_records(session, order.into,
-                                  {{ConfigOperation::kSet, key,
-                                    record_of(order, source, link::MirrorTopicState::kPaused)}}));
+  TRIBUTARY_ASSIGN(
+      const bool noted,
+      change_records(session, order.into,
+                     {{ConfigOperation::kSet, key, record_of(order, source, link::MirrorTopicState::kPaused),
+                       wire::checksum_of_setting(present.empty() ? nullptr : &present)}}));
   if (!noted) return false;
   if (order.replaces) {
     TRIBUTARY_ASSIGN(
@@ -278,6 +281,46 @@ Result<bool> begin_by_order(Session& session, const RestoreOptions& options, con
   if (options.dry_run) return true;
   order.stage = std::max(order.stage, Stage::kRunning);
   return store_order(session, order, record_of(order, source, link::MirrorTopicState::kPromoting));
+}
+
+// The brokers begin when the record says "promoting".
+Result<bool> try_to_begin(Session& session, const RestoreOptions& options, const ArchiveSource& source,
+                          RestoreOrder& order) {
+  if (order.sets_aside) return begin_by_order(session, options, source, order);
+  if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
+  if (order.replaces) {
+    session.report.note(fmt::format(
+        "{}: the declared topic has never had a record, so the restored one replaces it", order.into));
+    if (options.dry_run) return true;
+  }
+  if (options.dry_run)
+    return create(session, order, order.into, true).map([&](const Created& created) {
+      return succeeded(session, order, created);
+    });
+  std::string present;
+  if (order.stage == Stage::kNew) {
+    // The plan is some time old, and the record of another command must not be replaced.
+    TRIBUTARY_ASSIGN(
+        present, read_config(session.cluster(), {ConfigResource::Type::kBroker, ""}, mirror_key(order.into)));
+    TRIBUTARY_ASSIGN(const auto existing, find_existing(session, order.into));
+    if (existing) {
+      RestoreOptions same = options;
+      same.topic_id = order.archived.id;
+      TRIBUTARY_ASSIGN(auto again, plan_restore(session, same, source, order.archived.name));
+      if (!again) return false;
+      order = std::move(*again);
+      if (order.sets_aside) return begin_by_order(session, options, source, order);
+      if (order.stage > Stage::kCreated) return true;
+    }
+  }
+  if (order.stage == Stage::kNew) {
+    TRIBUTARY_ASSIGN(const bool created, create_paused(session, options, source, present, order));
+    if (!created || order.stage == Stage::kRunning) return created;
+  }
+  order.stage = Stage::kRunning;
+  return change_records(session, order.into,
+                        {{ConfigOperation::kSet, mirror_key(order.into),
+                          record_of(order, source, link::MirrorTopicState::kPromoting)}});
 }
 
 }  // namespace
@@ -392,41 +435,12 @@ Result<std::optional<RestoreOrder>> plan_restore(Session& session, const Restore
   return order;
 }
 
-// The brokers begin when the record says "promoting".
 Result<bool> begin_restore(Session& session, const RestoreOptions& options, const ArchiveSource& source,
                            RestoreOrder& order) {
-  if (order.sets_aside) return begin_by_order(session, options, source, order);
-  if (order.stage > Stage::kCreated || (order.stage == Stage::kCreated && options.dry_run)) return true;
-  if (order.replaces) {
-    session.report.note(fmt::format(
-        "{}: the declared topic has never had a record, so the restored one replaces it", order.into));
-    if (options.dry_run) return true;
+  for (const Deadline end = session.cluster().deadline();;) {
+    auto begun = try_to_begin(session, options, source, order);
+    if (begun || begun.error().code != Errc::kExists || !Cluster::pause(end)) return begun;
   }
-  if (options.dry_run)
-    return create(session, order, order.into, true).map([&](const Created& created) {
-      return succeeded(session, order, created);
-    });
-  if (order.stage == Stage::kNew) {
-    // The plan is some time old, and the record of another command must not be replaced.
-    TRIBUTARY_ASSIGN(const auto existing, find_existing(session, order.into));
-    if (existing) {
-      RestoreOptions same = options;
-      same.topic_id = order.archived.id;
-      TRIBUTARY_ASSIGN(auto again, plan_restore(session, same, source, order.archived.name));
-      if (!again) return false;
-      order = std::move(*again);
-      if (order.sets_aside) return begin_by_order(session, options, source, order);
-      if (order.stage > Stage::kCreated) return true;
-    }
-  }
-  if (order.stage == Stage::kNew) {
-    TRIBUTARY_ASSIGN(const bool created, create_paused(session, options, source, order));
-    if (!created || order.stage == Stage::kRunning) return created;
-  }
-  order.stage = Stage::kRunning;
-  return change_records(session, order.into,
-                        {{ConfigOperation::kSet, mirror_key(order.into),
-                          record_of(order, source, link::MirrorTopicState::kPromoting)}});
 }
 
 void report_findings(Report& report, const ArchivedTopic& topic) {
