@@ -52,7 +52,7 @@ foreach(room ${rooms})
 endforeach()
 # These need real servers. The suites hdfs and store-* run them.
 set_tests_properties(hdfs stores PROPERTIES ENVIRONMENT GTEST_FILTER=-RealHdfs.*:Contract.*)
-foreach(room broker link) # for unit/control/test_cluster.h
+foreach(room broker erasure link) # for unit/control/test_cluster.h
   target_include_directories(${room}_tests PRIVATE ${CMAKE_SOURCE_DIR}/src/core/control)
 endforeach()
 target_link_libraries(formats_tests PRIVATE tributary_schema) # it parses their Avro schemas

@@ -84,6 +84,19 @@ void check_copies(const std::string& link, const std::vector<reports::ErasureCop
   }
 }
 
+void check_replays(const std::vector<erasure::Source>& sources,
+                   const std::vector<reports::ErasureCopy>& copies, std::map<std::string, Offset>& goals,
+                   std::vector<ErasurePlace>& places) {
+  std::set<std::string> links;
+  for (const reports::ErasureCopy& copy : copies) links.insert(copy.link);
+  for (const erasure::Source& source : sources) links.erase(source.name.link);
+  for (const std::string& link : links) {
+    ErasurePlace place{"records from link " + link};
+    check_copies(link, copies, goals, place);
+    if (place.state != ErasurePlace::kDone) places.push_back(std::move(place));
+  }
+}
+
 Result<std::vector<erasure::Source>> find_sources(ErasureService& service, const Erasure& erasure) {
   const control::ImagePtr image = service.image();
   TRIBUTARY_ASSIGN(const auto cluster, describe_topics(service, *image, false));
@@ -121,8 +134,9 @@ Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
     if (!has_ended_there && place.state == ErasurePlace::kDone)
       check_copies(source.name.link, copies, goals, place);
   }
-  origins.have_passed = has_awaited && !selector.is_final &&
-                        !std::ranges::contains(origins.places, ErasurePlace::kPending, &ErasurePlace::state);
+  if (!selector.is_final && !selector.origins.empty() && !has_pending(origins.places))
+    check_replays(sources, copies, goals, origins.places);
+  origins.have_passed = has_awaited && !selector.is_final && !has_pending(origins.places);
   origins.is_last_pass = pass.is_last();
   return origins;
 }

@@ -7,6 +7,10 @@
 
 namespace tributary::broker {
 
+inline bool has_pending(const std::vector<reports::ErasurePlace>& places) {
+  return std::ranges::contains(places, reports::ErasurePlace::kPending, &reports::ErasurePlace::state);
+}
+
 struct Origins {
   std::vector<reports::ErasurePlace> places;
   bool have_passed = false;  // just now, so the selector needs new ends

@@ -20,10 +20,6 @@ constexpr std::chrono::milliseconds kShortestRoundPause{2'000}, kLongestRoundPau
 // While an erasure only waits, its searches take no more than a tenth of the time.
 constexpr int kRestOfIdleRounds = 9;
 
-bool has_pending(const std::vector<ErasurePlace>& places) {
-  return std::ranges::contains(places, ErasurePlace::kPending, &ErasurePlace::state);
-}
-
 std::vector<std::string> topics_of(const control::Image& image, const std::string& id) {
   std::vector<std::string> topics;
   for (Erasure& one : erasure::read_erasures(image, id)) topics.push_back(std::move(one.topic));

@@ -43,7 +43,7 @@ class Day {
   // Starts the clusters, and waits until they are healthy.
   void found_clusters();
 
-  // From the region to the centre.
+  // From the region to the centre. `flow` can be an array.
   void create_link(const std::string& name, const Json& flow) const;
 
   // ---- waiting

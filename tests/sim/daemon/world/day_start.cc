@@ -85,7 +85,7 @@ void Day::admit_applications(const Cluster& cluster) {
 
 void Day::create_link(const std::string& name, const Json& flow) const {
   Json link = {{"bootstrap", Json::array()},
-               {"flows", Json::array({flow})},
+               {"flows", flow.is_array() ? flow : Json::array({flow})},
                {"groups", {"classic", "consumer", "streams"}}};
   for (const Node* node : region.brokers()) link["bootstrap"].push_back(node->address(kClientPort));
   if (has(Feature::kTls)) link["credentials"] = "admin";
