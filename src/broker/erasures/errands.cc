@@ -4,7 +4,7 @@ namespace tributary::broker {
 
 Result<reports::ErasureReply> Errands::begin(int64_t token, Work work) {
   constexpr size_t kMostErrands = 32;
-  const reports::ErasureReply running{.is_ready = false};
+  reports::ErasureReply running{.is_ready = false};
   Lock lock(mutex_);
   forget_abandoned();
   if (errands_.contains(token)) return running;

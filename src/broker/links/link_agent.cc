@@ -74,7 +74,8 @@ void LinkAgent::follow(control::ImagePtr image, std::shared_ptr<const link::Mirr
                        link::FailbacksPtr failbacks) {
   image_ = std::move(image);
   // An order depends on the source, and often follows a change there.
-  if (std::exchange(failbacks_, failbacks) != failbacks) source_.look_now();
+  if (const auto before = std::exchange(failbacks_, std::move(failbacks)); before != failbacks_)
+    source_.look_now();
   // A shard does not begin a copy while the topic is in another state, even if no plan has seen that state.
   if (mirrors_ != mirrors) std::ranges::fill(work_, nullptr);
   mirrors_ = std::move(mirrors);

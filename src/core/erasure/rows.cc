@@ -62,7 +62,7 @@ class RowSearch {
     ++of_file_.searched;
     TRIBUTARY_ASSIGN(const std::optional<bool> by_columns, visit_.sieve.takes(row));
     const std::optional<bool> goes = by_columns ? by_columns : archived;
-    if (!goes && of_file_.undecided++ == 0) of_file_.first_undecided = row;
+    if (!goes && of_file_.undecided++ == 0) of_file_.first_undecided = {row.partition, row.offset};
     of_file_.found += goes == true;
     return goes == true;
   }

@@ -36,7 +36,6 @@ Status visit_old_versions(StoreVisit& visit, ErasurePlace& place, bool& exists) 
   TRIBUTARY_ASSIGN(auto keys, list_old_records(visit));
   exists = !keys.empty();
   if (!exists) return {};
-  std::string refusal;
   for (const std::string& key : keys) {
     TRIBUTARY_TRY(visit.sieve.check_awaited());
     TRIBUTARY_ASSIGN(const bool may_go, is_superseded(visit, key));
@@ -104,7 +103,7 @@ Result<std::vector<ErasurePlace>> visit_stored_copies(Sieve& sieve, const StoreT
   const auto add_place = [&](const char* name, const auto& look) -> Status {
     ErasurePlace place{name};
     bool exists = true;
-    const Status seen = look(visit, place, exists);
+    Status seen = look(visit, place, exists);
     if (!seen && (seen.error().code == Errc::kCancelled || seen.error().code == Errc::kTooLarge)) return seen;
     if (!seen) place.hold(seen.error().message);
     if (exists || !seen) places.push_back(std::move(place));

@@ -75,7 +75,7 @@ Result<std::vector<ErasureSite>> erasure_sites(Session& session, const PlatformO
 }  // namespace
 
 Status platform_erase(Session& session, const PlatformEraseOptions& options) {
-  EraseOptions erase = options;
+  PlatformEraseOptions erase = options;
   const bool names_file = erase.topics.front().ends_with(".yaml") || erase.topics.front().ends_with(".yml") ||
                           erase.topics.front().contains('/');
   const PlatformOptions platform{names_file ? erase.topics.front() : "platform.yaml", options.secrets};

@@ -202,7 +202,7 @@ Result<DroppedTable> table_drop(Session& session, const TableOptions& options) {
         fmt::format("the topic {} is protected; set tributary.protected=false for it first", options.topic));
   // Damaged metadata must not keep a table from being dropped.
   const auto stored = ask_archive(session, reports::kStoredTable, {options.topic});
-  const DroppedTable dropped{options.topic, stored ? stored->facts.rows : std::nullopt};
+  DroppedTable dropped{options.topic, stored ? stored->facts.rows : std::nullopt};
   if (options.dry_run) {
     session.report.expect_loss();
     session.report.warn(

@@ -108,6 +108,7 @@ Status require_still_empty(Session& session, const Metadata& topics) {
 // A login that may not read the configs learns it from the deletion.
 std::set<std::string> find_protected(Session& session, const Metadata& topics) {
   std::vector<ConfigResource> resources;
+  resources.reserve(topics.topics.size());
   for (const TopicInfo& topic : topics.topics)
     resources.push_back({ConfigResource::Type::kTopic, topic.name});
   Session side;
