@@ -22,7 +22,8 @@ enum class SettingKind {
 SettingKind kind_of_setting(std::string_view name);
 // See erasure/copies.h.
 inline constexpr std::string_view kCopiedPrefix = "tributary.copied.",
-                                  kUsedArchivePrefix = "tributary.copied.@";
+                                  kUsedArchivePrefix = "tributary.copied.@",
+                                  kFormerClusterPrefix = "tributary.copied.+";
 
 // The first item of a description has this type. It has the feature levels, and counts the delegation tokens.
 // Those of earlier versions have only the types config, user, quota and acl.

@@ -3,6 +3,7 @@
 //
 //   tributary.copied.INTO/…      a Copy
 //   tributary.copied.@CHECKSUM   the name of an object store that has been its archive
+//   tributary.copied.+CLUSTER    a cluster from which it has restored all topics
 #pragma once
 #include <set>
 
@@ -49,5 +50,7 @@ Settings missing_notes(std::map<std::string, Copy> copies, const std::string& ar
 // Returns the names of the other archives that are noted, by the names of their settings.
 std::map<std::string, std::string> earlier_archives(const control::ConfigMap* settings,
                                                     const std::string& archive);
+
+std::vector<std::string> former_clusters(const control::ConfigMap* settings);
 
 }  // namespace tributary::erasure

@@ -15,8 +15,8 @@ Result<std::vector<reports::ErasureSelector>> find_topics(const ClusterTopics& c
 // A topic of another cluster whose records a link copies into a topic, or has copied.
 struct Source {
   link::AccountName name;
-  bool is_gone = false;
-  bool is_left = false;  // by a mirror that was promoted
+  bool is_optional = false;  // it is deleted, or need not have any of the records
+  bool is_left = false;      // by a mirror that was promoted
 };
 std::vector<Source> sources_of(const ClusterTopics& cluster, const reports::Erasure& erasure);
 

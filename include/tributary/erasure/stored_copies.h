@@ -20,6 +20,7 @@ struct StoreTerms {
   std::vector<std::string> topics;  // all that the erasure has in this cluster
   Random& random;
   TimestampMs now = 0;
+  std::vector<std::string> former_clusters = {};  // see copies.h
 };
 
 // Returns the places that exist. One with `found` records needs another round, even if they are erased now.

@@ -79,8 +79,13 @@ Status ClusterSurvey::visit_store(const ErasureSelector& selector, bool erases, 
   sieve->notes_keys = survey.is_compacted && !erases;
   Random random = Random::from_system();
   const erasure::StoreTerms terms{
-      archive.hourly_writer->target(), service_.node.cluster_id, erases, topics_, random,
-      service_.node.clock.wall_ms()};
+      archive.hourly_writer->target(),
+      service_.node.cluster_id,
+      erases,
+      topics_,
+      random,
+      service_.node.clock.wall_ms(),
+      erasure::former_clusters(service_.image()->find_config(control::ResourceType::kBroker, ""))};
   TRIBUTARY_ASSIGN(const auto places, erasure::visit_stored_copies(*sieve, terms, clean));
   for (const ErasurePlace& place : places) {
     if (std::tie(place.found, place.searched) > std::tie(survey.found, survey.searched))

@@ -22,7 +22,7 @@ ErasurePlace place_of_source(const erasure::Source& source, const Erasure& erasu
 
 // For a source that has no part in the erasure. A named topic is then not in its cluster.
 void note_left_out(const erasure::Source& source, const Erasure& erasure, ErasurePlace& place) {
-  if (!source.is_gone && !std::ranges::contains(erasure.names, source.name.topic))
+  if (!source.is_optional && !std::ranges::contains(erasure.names, source.name.topic))
     place.give_up("that topic was not named, so it keeps its records");
 }
 

@@ -76,9 +76,12 @@ Result<erasure::ClusterTopics> describe_topics(ErasureService& service, const co
   if (!with_store || !service.archive.store) return topics;
   archive::ObjectStore& store = *service.archive.store;
   const archive::HourlyTarget& hourly = service.archive.hourly_writer->target();
-  for (const std::string& folder :
-       {node.cluster_id + '/', fmt::format("{}/{}/", table::kTablesFolder, node.cluster_id),
-        hourly.is_in_bucket() ? hourly.folder : node.cluster_id + '/'}) {
+  std::vector<std::string> clusters = erasure::former_clusters(topics.settings()), folders;
+  clusters.push_back(node.cluster_id);
+  for (const std::string& id : clusters)
+    folders.insert(folders.end(), {id + '/', fmt::format("{}/{}/", table::kTablesFolder, id)});
+  if (hourly.is_in_bucket()) folders.push_back(hourly.folder);
+  for (const std::string& folder : folders) {
     const auto names = archive::list_names(store, folder);
     if (!names && names.error().code != Errc::kInvalidArgument)
       return fail(Errc::kBusy, "cannot search the object store: " + names.error().message);

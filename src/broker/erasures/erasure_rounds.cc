@@ -216,6 +216,29 @@ Status ErasureRounds::search_again(const Erasure& erasure, ErasureSelector& sele
   return spread_selectors(service_, {selector}, goes_on);
 }
 
+// Adds a topic to the erasure, or makes it take more of one. That can begin a part anew that has ended.
+Status ErasureRounds::extend(const control::Image& image, Erasure part, ErasureSelector selector,
+                             const GoesOn& goes_on) {
+  part.topic = selector.topic;
+  part.scope = selector.scope;
+  part.places.clear();
+  part.clean_passes = 0;
+  const auto parts = erasure::read_erasures(image, part.id);
+  const auto earlier = std::ranges::find(parts, part.topic, &Erasure::topic);
+  if (earlier != parts.end()) {
+    part.scope.widen(earlier->scope);
+    selector.scope = part.scope;
+    part.places = earlier->places;
+    for (ErasurePlace& place : part.places) place.hold("the erasure has just found more that belongs to it");
+    TRIBUTARY_ASSIGN(const auto kept, recall(part, goes_on));
+    selector.revision = kept ? kept->revision + 1 : 0;
+  }
+  TRIBUTARY_TRY(spread_selectors(service_, {selector}, goes_on));
+  TRIBUTARY_TRY(service_.peers->store(image, {{erasure::erasure_key(part), erasure::to_setting(part)}}));
+  // Brokers delete the selector of a part that has ended.
+  return earlier != parts.end() ? spread_selectors(service_, {selector}, goes_on) : Status();
+}
+
 // A restore, a replay or a failback may have copied the records to another topic meanwhile, and a source may
 // have copies that were not known at first. Returns places for those that it must not erase.
 Result<std::vector<ErasurePlace>> ErasureRounds::add_new_copies(
@@ -225,27 +248,22 @@ Result<std::vector<ErasurePlace>> ErasureRounds::add_new_copies(
   const control::ImagePtr image = service_.image();
   TRIBUTARY_ASSIGN(const auto cluster, describe_topics(service_, *image, false));
   TRIBUTARY_ASSIGN(auto found, erasure::find_topics(cluster, erasure, elsewhere));
-  const std::vector<std::string> known = topics_of(*image, erasure.id);
+  const std::vector<Erasure> parts = erasure::read_erasures(*image, erasure.id);
   std::vector<ErasurePlace> refused;
-  std::vector<ErasureSelector> selectors;
-  ErasurePeers::Changes changes;
+  bool has_grown = false;
   for (ErasureSelector& one : found) {
-    if (one.is_gone || std::ranges::contains(known, one.topic)) continue;
+    const auto known = std::ranges::find(parts, one.topic, &Erasure::topic);
+    if (one.is_gone || (known != parts.end() && !reports::ErasureScope(known->scope).widen(one.scope)))
+      continue;
     if (!one.objection.empty()) {
       refused.emplace_back("copies in " + one.topic).give_up(one.objection);
       continue;
     }
     std::tie(one.id, one.filter) = std::tie(selector.id, selector.filter);
-    Erasure added = erasure;
-    std::tie(added.topic, added.scope) = std::tie(one.topic, one.scope);
-    added.places.clear();
-    added.clean_passes = 0;
-    changes.emplace_back(erasure::erasure_key(added), erasure::to_setting(added));
-    selectors.push_back(std::move(one));
+    TRIBUTARY_TRY(extend(*image, erasure, std::move(one), goes_on));
+    has_grown = true;
   }
-  if (selectors.empty()) return refused;
-  TRIBUTARY_TRY(spread_selectors(service_, std::move(selectors), goes_on));
-  TRIBUTARY_TRY(service_.peers->store(*image, changes));
+  if (has_grown) return fail(Errc::kBusy, "it has just found more copies");
   return refused;
 }
 
@@ -263,7 +281,8 @@ Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<Er
   }
   const control::TopicPtr topic = service_.image()->find_topic(erasure.topic);
   if (topic && topic->id != selector->topic_id) {
-    if (selector->revision > 0) selector->scope.ids.clear();  // it may be a restore of the deleted copy
+    if (!selector->topic_id.is_zero())
+      selector->scope.ids.clear();  // it may be a restore of the deleted copy
     TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
   }
   if (std::exchange(memory.revision, selector->revision) != selector->revision) memory.clean.clear();

@@ -40,6 +40,8 @@ class ErasureRounds {
   Result<std::vector<reports::ErasurePlace>> add_new_copies(
       const reports::Erasure& erasure, const reports::ErasureSelector& selector,
       const std::vector<reports::ErasedTopic>& elsewhere, const GoesOn& goes_on);
+  Status extend(const control::Image& image, reports::Erasure part, reports::ErasureSelector selector,
+                const GoesOn& goes_on);
   Status close(reports::Erasure& erasure);
   void tell_of_delays(const std::vector<reports::Erasure>& erasures, bool coordinates);
 

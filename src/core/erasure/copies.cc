@@ -124,7 +124,8 @@ Result<Copies> read_copies(const ClusterTopics& cluster) {
   const control::ConfigMap none;
   for (const auto& [key, text] :
        settings_with(cluster.settings() != nullptr ? *cluster.settings() : none, control::kCopiedPrefix)) {
-    if (key.starts_with(control::kUsedArchivePrefix)) continue;
+    if (key.starts_with(control::kUsedArchivePrefix) || key.starts_with(control::kFormerClusterPrefix))
+      continue;
     Copy copy;
     if (!reports::Reader().read(text, copy) || key_of(copy) != key)
       return fail(Errc::kCorruption,
@@ -164,6 +165,12 @@ std::map<std::string, std::string> earlier_archives(const control::ConfigMap* se
   for (const auto& [key, name] : settings_with(*settings, control::kUsedArchivePrefix))
     if (name != archive) earlier.emplace(key, name);
   return earlier;
+}
+
+std::vector<std::string> former_clusters(const control::ConfigMap* settings) {
+  if (settings == nullptr) return {};
+  return settings_with(*settings, control::kFormerClusterPrefix) | std::views::values |
+         std::ranges::to<std::vector>();
 }
 
 }  // namespace tributary::erasure

@@ -85,11 +85,12 @@ class TopicSearch {
     if (find(origin) < at && !std::ranges::contains(at->origins, origin)) at->origins.push_back(origin);
   }
 
-  // Dead letters keep their headers in every copy.
+  // A dead letter keeps its headers in every copy. If it fails again, they name only the last topic.
   void follow(const Copy& copy, const ErasureScope& source, const std::string& origin = {}) {
-    if (!has_records_in(copy, source) || (copy.is_of_letters() && !source.letters_of.empty())) return;
+    if (!has_records_in(copy, source)) return;
     ErasureScope scope{source.letters_of};
     if (copy.is_of_letters()) scope.letters_of = {copy.topic.empty() ? origin : copy.letters_of};
+    if (!copy.letters_of.empty()) scope.letters_of.append_range(source.letters_of);
     const control::TopicPtr present = cluster_.image.find_topic(copy.into);
     if (present && !std::ranges::contains(copy.ids, present->id)) scope.ids = copy.ids;
     add(copy.into, scope, origin);
@@ -104,10 +105,8 @@ class TopicSearch {
       if (re2::RE2::FullMatch(name->substr(topic.size()), kSideEnding)) add(*name, letters, topic);
     if (const std::string aside = link::aside_of(topic); cluster_.names.contains(aside))
       add(aside, letters, topic);
-    for (const Copy& copy : copies_) {
-      const bool takes_letters = copy.topic.empty() && copy.into != topic && cluster_.names.contains(topic);
-      if (copy.is_local() && (copy.topic == topic || takes_letters)) follow(copy, source.scope, topic);
-    }
+    for (const Copy& copy : copies_)
+      if (copy.is_local() && (copy.topic.empty() || copy.topic == topic)) follow(copy, source.scope, topic);
   }
 
   // A filter cannot tell from which source a record of an aggregate topic has come.
@@ -150,18 +149,19 @@ Result<std::vector<ErasureSelector>> find_topics(const ClusterTopics& cluster, c
 // A promoted mirror gets no more records. But its source may be a region that has missed the erasure.
 std::vector<Source> sources_of(const ClusterTopics& cluster, const Erasure& erasure) {
   std::vector<Source> sources;
-  if (!erasure.scope.is_whole()) return sources;
+  if (!erasure.scope.ids.empty()) return sources;
+  const bool is_of_letters = !erasure.scope.letters_of.empty();
   const auto mirrors = link::MirrorTopics::read(cluster.settings(), {});
   const link::MirrorTopic* mirror = mirrors->find(erasure.topic);
   for (const link::LinkDefinition& link : cluster.links) {
     const bool has_left =
         mirror != nullptr && mirror->link == link.name && has_left_its_source(mirror->state);
-    if (has_left && !std::ranges::contains(erasure.links, link.name)) continue;
+    if ((has_left || is_of_letters) && !std::ranges::contains(erasure.links, link.name)) continue;
     for (const auto& [name, account] : link::LinkAccounts::read(link.name, cluster.settings()).topics) {
       if (name.into != erasure.topic || account.generations.empty()) continue;
       const link::Generation& last = account.generations.back();
       if (last.cluster_id != cluster.cluster_id)
-        sources.push_back({name, last.gone_ms > 0 && !last.is_hidden, has_left});
+        sources.push_back({name, is_of_letters || (last.gone_ms > 0 && !last.is_hidden), has_left});
     }
   }
   for (link::AccountName& name : presumed_copies(cluster, erasure))

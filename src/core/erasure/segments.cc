@@ -176,21 +176,6 @@ class PartitionSegments {
   std::set<uint64_t> uniques_;
 };
 
-// Readers of a restored topic get its older records from the archive of its origin.
-Status check_origin(StoreVisit& visit, const archive::TopicManifest& manifest, ErasurePlace& place) {
-  const auto origin = archive::HourlyTopic::parse(manifest.restored_from);
-  if (!origin || (origin->cluster_id == visit.terms.cluster_id &&
-                  (origin->name == visit.topic || std::ranges::contains(visit.terms.topics, origin->name))))
-    return {};
-  TRIBUTARY_ASSIGN(const auto folder, archive::read_folder(visit.store, *origin));
-  if (!folder.partitions.empty())
-    place.give_up(
-        fmt::format("it was restored from {}, which has the records too; erase the topic {} in that cluster, "
-                    "or delete the folder",
-                    manifest.restored_from, origin->name));
-  return {};
-}
-
 }  // namespace
 
 Status visit_segments(StoreVisit& visit, ErasurePlace& place) {
@@ -206,12 +191,13 @@ Status visit_segments(StoreVisit& visit, ErasurePlace& place) {
       const auto found = configs.find(name);
       return found != configs.end() && found->second.contains(word);
     };
-    visit.sieve.notes_keys |=
-        !visit.terms.erases && (has("cleanup.policy", "compact") || has("tributary.table", "latest"));
+    visit.sieve.notes_keys |= !visit.terms.erases && !visit.is_origin &&
+                              (has("cleanup.policy", "compact") || has("tributary.table", "latest"));
     const reports::ErasureSelector& selector = visit.sieve.selector();
     const bool is_spared = !selector.scope.ids.empty() && topic.id == selector.topic_id;
-    if (!is_spared && selector.scope.letters_of.empty())
-      TRIBUTARY_TRY(check_origin(visit, described.manifest, place));
+    if (const auto origin = archive::HourlyTopic::parse(described.manifest.restored_from);
+        origin && !is_spared)
+      visit.origins.emplace(origin->cluster_id, origin->name);
     TRIBUTARY_TRY(load_lists(visit, topic));
     for (const int32_t partition : folder.partitions)
       TRIBUTARY_TRY(PartitionSegments(visit, topic, partition, place, tally).run());

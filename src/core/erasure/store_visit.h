@@ -33,11 +33,14 @@ struct StoreVisit {
   Sieve& sieve;
   const StoreTerms& terms;
   CleanObjects& clean;
-  archive::ObjectStore& store = terms.target.store;
   const std::string& topic = sieve.selector().topic;
+  bool is_origin = false;  // it is not the topic of the selector
+  archive::ObjectStore& store = terms.target.store;
   std::vector<std::pair<archive::HourlyTopic, archive::HourlyTopicFolder>> namesakes = {};
   ArchivedRecords records = {};
   std::set<std::string> outdated = {};  // the keys of segments that readers ignore
+  std::set<std::pair<std::string, std::string>> origins =
+      {};  // the clusters and topics that it was restored from
 };
 
 // Both add to the place, and fail if they could not look at everything.

@@ -53,6 +53,60 @@ Status visit_old_versions(StoreVisit& visit, ErasurePlace& place, bool& exists) 
   return {};
 }
 
+Result<std::vector<ErasurePlace>> visit_places(StoreVisit& visit) {
+  std::vector<ErasurePlace> places;
+  bool has_segments = false;
+  const auto add_place = [&](const char* name, const auto& look) -> Status {
+    ErasurePlace place{name};
+    bool exists = true;
+    Status seen = look(visit, place, exists);
+    if (!seen && (seen.error().code == Errc::kCancelled || seen.error().code == Errc::kTooLarge)) return seen;
+    if (!seen) place.hold(seen.error().message);
+    if (exists || !seen) places.push_back(std::move(place));
+    return {};
+  };
+  TRIBUTARY_TRY(add_place("archive", [&](StoreVisit& own, ErasurePlace& place, bool& exists) {
+    return visit_segments(own, place).map([&] { has_segments = true, exists = !own.namesakes.empty(); });
+  }));
+  if (!has_segments) return places;
+  visit.records.seal();
+  if (!visit.is_origin) TRIBUTARY_TRY(add_place("hourly files", visit_hourly_files));
+  TRIBUTARY_TRY(add_place("table", visit_tables));
+  TRIBUTARY_TRY(add_place("old object versions", visit_old_versions));
+  return places;
+}
+
+// These objects are only searched: their topic is not part of the erasure, and their cluster may still run.
+// But consumers and restores here can get their records.
+Result<std::vector<ErasurePlace>> search_origins(StoreVisit& own) {
+  std::vector<std::pair<std::string, std::string>> origins(std::from_range, own.origins);
+  for (const std::string& cluster : own.terms.former_clusters) origins.emplace_back(cluster, own.topic);
+  std::set<std::pair<std::string, std::string>> seen{{own.terms.cluster_id, own.topic}};
+  for (const std::string& topic : own.terms.topics) seen.emplace(own.terms.cluster_id, topic);
+  own.sieve.notes_keys = false;
+  std::vector<ErasurePlace> places;
+  for (size_t next = 0; next < origins.size(); ++next) {
+    const auto [cluster, topic] = origins[next];
+    if (!seen.emplace(cluster, topic).second) continue;
+    const StoreTerms terms{own.terms.target, cluster, false, {}, own.terms.random, own.terms.now};
+    StoreVisit visit{own.sieve, terms, own.clean, topic, true};
+    TRIBUTARY_ASSIGN(auto found, visit_places(visit));
+    origins.append_range(visit.origins);
+    for (ErasurePlace& place : found) {
+      const char* folder = place.name == "table" ? "tables/" : "";
+      place.name = fmt::format("{} of {}/{}", place.name, cluster, topic);
+      if (place.found > 0)
+        place.give_up(fmt::format(
+            "this cluster has restored records from there, and {} of them match. Erase the topic {} in "
+            "that cluster. If the cluster is gone, delete the folder {}{}/{}/",
+            place.found, topic, folder, cluster, topic));
+      if (own.terms.erases) place.found = 0;
+      places.push_back(std::move(place));
+    }
+  }
+  return places;
+}
+
 }  // namespace
 
 Status give_up_if_lasting(const Status& status, ErasurePlace& place) {
@@ -98,25 +152,9 @@ std::optional<bool> ArchivedRecords::is_erased(const formats::RowPlace& place) c
 Result<std::vector<ErasurePlace>> visit_stored_copies(Sieve& sieve, const StoreTerms& terms,
                                                       CleanObjects& clean) {
   StoreVisit visit{sieve, terms, clean};
-  std::vector<ErasurePlace> places;
-  bool has_segments = false;
-  const auto add_place = [&](const char* name, const auto& look) -> Status {
-    ErasurePlace place{name};
-    bool exists = true;
-    Status seen = look(visit, place, exists);
-    if (!seen && (seen.error().code == Errc::kCancelled || seen.error().code == Errc::kTooLarge)) return seen;
-    if (!seen) place.hold(seen.error().message);
-    if (exists || !seen) places.push_back(std::move(place));
-    return {};
-  };
-  TRIBUTARY_TRY(add_place("archive", [&](StoreVisit& own, ErasurePlace& place, bool& exists) {
-    return visit_segments(own, place).map([&] { has_segments = true, exists = !own.namesakes.empty(); });
-  }));
-  if (!has_segments) return places;
-  visit.records.seal();
-  TRIBUTARY_TRY(add_place("hourly files", visit_hourly_files));
-  TRIBUTARY_TRY(add_place("table", visit_tables));
-  TRIBUTARY_TRY(add_place("old object versions", visit_old_versions));
+  TRIBUTARY_ASSIGN(auto places, visit_places(visit));
+  TRIBUTARY_ASSIGN(const auto others, search_origins(visit));
+  places.append_range(others);
   return places;
 }
 

@@ -63,10 +63,14 @@ Status restore_configs(Session& session, const std::vector<ConfigChange>& change
   return {};
 }
 
-// An erasure has to find the restored copies of a topic. A recovery gets these notes with the other state.
-Status restore_copy_notes(Session& session, const Json& items) {
+// An erasure has to find the restored copies of a topic. It also searches the archive of a former cluster.
+Status restore_copy_notes(Session& session, const std::string& cluster, const Json& items) {
   constexpr size_t kMostAtOnce = 200;
   std::vector<ConfigChange> changes;
+  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
+  if (here.cluster_id != cluster)
+    changes.push_back(
+        {ConfigOperation::kSet, fmt::format("{}{}", control::kFormerClusterPrefix, cluster), cluster});
   for (const Json& item : items) {
     if (const std::string name(text_in(item, "name"));
         item["type"] == "state" && name.starts_with(control::kCopiedPrefix))
@@ -100,7 +104,7 @@ Status restore_settings(Session& session, const RestoreOptions& options, const s
           {ConfigOperation::kSet, std::string(text_in(item, "name")), std::string(text_in(item, "value"))});
   }
   if (!changes.empty()) TRIBUTARY_TRY(restore_configs(session, changes, options, is_held));
-  if (!options.is_recovery && !options.dry_run) TRIBUTARY_TRY(restore_copy_notes(session, *items));
+  if (!options.dry_run) TRIBUTARY_TRY(restore_copy_notes(session, cluster, *items));
   return restore_users(session, options, cluster, *items);
 }
 

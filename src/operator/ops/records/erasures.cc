@@ -242,7 +242,9 @@ Result<ErasurePlan> plan_erasure(Session& session, std::vector<ErasureSite>& sit
   for (const std::string& name : topics) {
     // The copies of a deleted topic can remain.
     const auto has_it = [&](const ErasurePlan::Topic& one) {
-      return one.selector.topic == name || std::ranges::contains(one.selector.origins, name);
+      const bool is_copy =
+          one.selector.scope.letters_of.empty() && std::ranges::contains(one.selector.origins, name);
+      return one.selector.topic == name || is_copy;
     };
     if (has_all && std::ranges::none_of(plan.topics, has_it))
       return fail(Errc::kNotFound, fmt::format("there is no topic {}, and the archive has none", name));

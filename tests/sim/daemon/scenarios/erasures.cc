@@ -223,20 +223,52 @@ void name_of_a_deleted_copy_is_used_again(Site& site) {
   expect_no_trace(site);
 }
 
-void dead_letters_of_another_topic_stay(Site& site) {
+void write_letter(const Operator& site, const char* topic, const char* origin, const std::string& value) {
+  site.feed(value + "\n").tool("produce {} -z none -H __dlq.errors.topic={}", topic, origin);
+}
+
+void dead_letters_that_have_failed_twice(Site& site) {
   site.form();
-  for (const char* topic : {"orders", "payments"}) site.tool("topic create {} -p 1", topic);
-  site.tool("topic create dlq.all -p 1 -c errors.deadletterqueue.group.enable=true");
+  site.tool("topic create orders -p 1");
+  for (const char* topic : {"dlq.a", "dlq.b"})
+    site.tool("topic create {} -p 1 -c errors.deadletterqueue.group.enable=true", topic);
   const std::string other = R"({"customer":"secre\u0074"})";
-  site.feed(other + "\n").tool("produce dlq.all -z none -H __dlq.errors.topic=payments");
-  site.feed(orders(3, 4)[0] + "\n").tool("produce dlq.all -z none -H __dlq.errors.topic=orders");
-  produce_plain(site, "payments", {other});
-  site.tool("replay dlq.all --into payments --wait");
-  site.tool("config unset --topic dlq.all errors.deadletterqueue.group.enable");
+  write_letter(site, "dlq.a", "payments", other);
+  write_letter(site, "dlq.a", "orders", orders(3, 4)[0]);
+  site.tool("replay dlq.a --into retries --wait");
+  produce_plain(site, "retries", {other});
+  write_letter(site, "dlq.b", "retries", orders(3, 4)[0]);
+  site.tool("config unset --topic dlq.a errors.deadletterqueue.group.enable");
   expect_state(site, erase(site), "done");
-  site.expect_records("dlq.all", Words{other});
-  site.expect_records("payments", Words{other, other});
+  site.expect_records("dlq.a", Words{other});
+  site.expect_records("retries", Words{other, other});
   expect_no_trace(site);
+}
+
+void archive_of_a_former_cluster(Site& site) {
+  use_bucket(site, ".*");
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 10));
+  site.tool("replay orders --into copy --wait");
+  EVENTUALLY(!keys_with({"/copy/", ".log"}).empty());
+  site.tool("topic delete copy");
+  for (int losses = 0; losses < 2; ++losses) {
+    os::sleep(kMinute);
+    const std::string lost = site.json("cluster info").at("cluster_id");
+    site.kill({1});
+    site[1].erase(site[1].log_dirs);
+    site.start_alone();
+    site.tool("restore --all --cluster={} --wait", lost);
+  }
+  const std::string id = erase(site);
+  expect_state(site, id, "incomplete");
+  const std::string errors = site.attempt("erasure status {}", id).errors;
+  std::string folder;
+  for (re2::StringPiece rest(errors); re2::RE2::FindAndConsume(&rest, R"(delete the folder (\S+))", &folder);)
+    for (const std::string& key : keys_with({folder})) EXPECT(bucket().objects.remove(key));
+  expect_state(site, erase(site), "done");
+  expect_no_trace(site, {1});
 }
 
 void archive_has_moved(Site& site) {
@@ -349,15 +381,19 @@ void region_is_down_for_a_day(Site& site) {
 
 void region_is_down_at_the_order(Site& site) {
   Platform platform(site);
-  platform.link()["flows"][1]["topics"] = "orders|again";
+  platform.link()["flows"][1]["topics"] = "orders|again|dlq.*";
   platform.begin();
   const Operator eu = platform.at("eu"), centre = platform.at("central");
   for (const char* topic : {"orders", "bids"}) produce_plain(eu, topic, orders(0, 20));
   eu.tool("replay orders --into again --wait");
-  EVENTUALLY(centre.attempt("topic describe eu.again"));
+  eu.tool("topic create dlq.a -p 1 -c errors.deadletterqueue.group.enable=true");
+  write_letter(eu, "dlq.a", "again", orders(3, 4)[0]);
+  EVENTUALLY(centre.attempt("topic describe eu.again") && centre.attempt("topic describe eu.dlq.a"));
+  EVENTUALLY(platform.values("central", "eu.dlq.a").size() == 1);
   EVENTUALLY(platform.values("central", "eu.again").size() == 20);
   centre.tool("link pause eu");
   for (const char* topic : {"orders", "bids"}) produce_plain(eu, topic, orders(20, 40));
+  write_letter(eu, "dlq.a", "orders", orders(3, 4)[0]);
   site.kill(Platform::nodes("eu"));
   centre.tool("link resume eu");
   const std::string id = erase_everywhere(platform);
@@ -601,7 +637,8 @@ const Subject kSubject("erasures", {SCENARIO(logs_lose_only_the_customer),
                                     SCENARIO(records_that_a_failback_has_saved),
                                     SCENARIO(target_of_a_replay),
                                     SCENARIO(name_of_a_deleted_copy_is_used_again),
-                                    SCENARIO(dead_letters_of_another_topic_stay),
+                                    SCENARIO(dead_letters_that_have_failed_twice),
+                                    SCENARIO(archive_of_a_former_cluster),
                                     SCENARIO(archive_has_moved),
                                     SCENARIO(region_is_down_at_the_order),
                                     SCENARIO(failed_over_region_gets_the_order),
