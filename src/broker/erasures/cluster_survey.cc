@@ -35,10 +35,12 @@ void add_earlier_archives(const control::Image& image, const std::string& archiv
       erasure::earlier_archives(image.find_config(control::ResourceType::kBroker, ""), archive);
   for (const auto& [key, name] : earlier)
     survey.places.emplace_back("earlier archive")
-        .give_up(
-            fmt::format("brokers have also stored records in {}. Delete this cluster's objects there, run "
-                        "'tributary config unset --broker-defaults {}', and repeat the erasure",
-                        name, key));
+        .give_up(fmt::format("brokers have also stored records in {}, which they cannot search now. It may "
+                             "have the only copy of tiered "
+                             "records and backups, so move the objects to the present archive, unless you no "
+                             "longer need them. When none is left there, confirm that with "
+                             "'tributary config unset --broker-defaults {}', and repeat the erasure",
+                             name, key));
 }
 
 }  // namespace

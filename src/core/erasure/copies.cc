@@ -104,10 +104,12 @@ class PresentCopies {
       add({name, mirror.topic, mirror.link, mirror.cluster_id, {}, {}, {mirror.topic_id}}, id);
     const auto origin = archive::HourlyTopic::parse(mirror.predecessor_of(id));
     if (!origin || !mirror.restores(id)) return;
-    if (origin->name != name)
-      return add(
-          {name, origin->name, std::string(link::kArchiveLink), origin->cluster_id, {}, {}, {origin->id}},
+    const bool has_foreign_letters =
+        origin->cluster_id != cluster_.cluster_id && cluster_.letter_topics.contains(name);
+    if (origin->name != name || has_foreign_letters)
+      add({name, origin->name, std::string(link::kArchiveLink), origin->cluster_id, {}, {}, {origin->id}},
           id);
+    if (origin->name != name) return;
     const std::string prefix = fmt::format("{}{}/", control::kCopiedPrefix, name);
     for (auto at = copies_.lower_bound(prefix); at != copies_.end() && at->first.starts_with(prefix); ++at)
       if (std::ranges::contains(at->second.ids, origin->id)) join_ids(at->second.ids, {id});

@@ -45,6 +45,8 @@ class TopicSearch {
       : cluster_(cluster), erasure_(erasure), elsewhere_(elsewhere), copies_(std::move(copies)) {
     for (const auto& [link, into, topic] : presumed_copies(cluster, erasure))
       copies_.push_back({into, topic, link});
+    for (const Copy& copy : copies_)
+      if (copy.topic.empty()) letter_topics_.insert(copy.into);
   }
 
   std::vector<ErasureSelector> run() && {
@@ -85,12 +87,12 @@ class TopicSearch {
     if (find(origin) < at && !std::ranges::contains(at->origins, origin)) at->origins.push_back(origin);
   }
 
-  // A dead letter keeps its headers in every copy. If it fails again, they name only the last topic.
+  // A dead letter names its topic in every copy, also if it fails again in another topic.
   void follow(const Copy& copy, const ErasureScope& source, const std::string& origin = {}) {
     if (!has_records_in(copy, source)) return;
     ErasureScope scope{source.letters_of};
-    if (copy.is_of_letters()) scope.letters_of = {copy.topic.empty() ? origin : copy.letters_of};
-    if (!copy.letters_of.empty()) scope.letters_of.append_range(source.letters_of);
+    if (copy.is_of_letters() && scope.letters_of.empty())
+      scope.letters_of = {copy.topic.empty() ? origin : copy.letters_of};
     const control::TopicPtr present = cluster_.image.find_topic(copy.into);
     if (present && !std::ranges::contains(copy.ids, present->id)) scope.ids = copy.ids;
     add(copy.into, scope, origin);
@@ -107,6 +109,16 @@ class TopicSearch {
       add(aside, letters, topic);
     for (const Copy& copy : copies_)
       if (copy.is_local() && (copy.topic.empty() || copy.topic == topic)) follow(copy, source.scope, topic);
+    for (const Copy& copy : copies_)
+      if (!copy.is_local() && copy.into == topic && source.scope.letters_of.empty()) add_letters_from(copy);
+  }
+
+  // Dead letters that have come from another cluster name the topic as it is called there.
+  void add_letters_from(const Copy& source) {
+    for (const Copy& copy : copies_) {
+      if (copy.cluster_id == source.cluster_id && !copy.is_local() && letter_topics_.contains(copy.into))
+        follow(copy, {.letters_of = {source.topic}});
+    }
   }
 
   // A filter cannot tell from which source a record of an aggregate topic has come.
@@ -115,6 +127,7 @@ class TopicSearch {
     const control::TopicPtr present = cluster_.image.find_topic(selector.topic);
     for (const Copy& copy : copies_) {
       if (copy.into != selector.topic || copy.is_of_letters() ||
+          (copy.link == link::kArchiveLink && copy.topic == copy.into) ||
           (present && !copy.ids.empty() && !std::ranges::contains(copy.ids, present->id)))
         continue;
       const bool is_erased =
@@ -132,6 +145,7 @@ class TopicSearch {
   const Erasure& erasure_;
   const std::vector<ErasedTopic>& elsewhere_;
   std::vector<Copy> copies_;
+  std::set<std::string> letter_topics_;  // of share groups, now or earlier
   std::vector<ErasureSelector> found_;
   bool has_grown_ = false;
 };

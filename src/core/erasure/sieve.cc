@@ -6,12 +6,13 @@
 #include "tributary/formats/row_writer.h"
 #include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/inflated.h"
+#include "tributary/wire/letter_headers.h"
 
 namespace tributary::erasure {
 namespace {
 
-constexpr std::array<std::string_view, 2> kLetterTopicHeaders = {"__dlq.errors.topic",
-                                                                 "__connect.errors.topic"};
+constexpr std::array<std::string_view, 3> kLetterTopicHeaders = {
+    "__dlq.errors.topic", "__connect.errors.topic", wire::kEarlierTopicHeader};
 
 tl::unexpected<Error> too_many(int64_t most, std::string_view what) {
   return fail(Errc::kTooLarge,

@@ -53,7 +53,7 @@ Status visit_old_versions(StoreVisit& visit, ErasurePlace& place, bool& exists) 
   return {};
 }
 
-Result<std::vector<ErasurePlace>> visit_places(StoreVisit& visit) {
+Result<std::vector<ErasurePlace>> visit_places(StoreVisit& visit, bool has_own_files) {
   std::vector<ErasurePlace> places;
   bool has_segments = false;
   const auto add_place = [&](const char* name, const auto& look) -> Status {
@@ -70,7 +70,7 @@ Result<std::vector<ErasurePlace>> visit_places(StoreVisit& visit) {
   }));
   if (!has_segments) return places;
   visit.records.seal();
-  if (!visit.is_origin) TRIBUTARY_TRY(add_place("hourly files", visit_hourly_files));
+  if (has_own_files) TRIBUTARY_TRY(add_place("hourly files", visit_hourly_files));
   TRIBUTARY_TRY(add_place("table", visit_tables));
   TRIBUTARY_TRY(add_place("old object versions", visit_old_versions));
   return places;
@@ -88,18 +88,25 @@ Result<std::vector<ErasurePlace>> search_origins(StoreVisit& own) {
   for (size_t next = 0; next < origins.size(); ++next) {
     const auto [cluster, topic] = origins[next];
     if (!seen.emplace(cluster, topic).second) continue;
-    const StoreTerms terms{own.terms.target, cluster, false, {}, own.terms.random, own.terms.now};
+    archive::HourlyTarget target = own.terms.target;
+    if (target.folder == fmt::format("hourly/{}/", own.terms.cluster_id))
+      target.folder = fmt::format("hourly/{}/", cluster);
+    const StoreTerms terms{target, cluster, false, {}, own.terms.random, own.terms.now};
     StoreVisit visit{own.sieve, terms, own.clean, topic, true};
-    TRIBUTARY_ASSIGN(auto found, visit_places(visit));
+    TRIBUTARY_ASSIGN(auto found,
+                     visit_places(visit, target.folder != own.terms.target.folder || topic != own.topic));
     origins.append_range(visit.origins);
     for (ErasurePlace& place : found) {
-      const char* folder = place.name == "table" ? "tables/" : "";
+      const std::string folder = place.name == "hourly files"
+                                     ? target.folder
+                                     : fmt::format("{}{}/", place.name == "table" ? "tables/" : "", cluster);
       place.name = fmt::format("{} of {}/{}", place.name, cluster, topic);
       if (place.found > 0)
         place.give_up(fmt::format(
             "this cluster has restored records from there, and {} of them match. Erase the topic {} in "
-            "that cluster. If the cluster is gone, delete the folder {}{}/{}/",
-            place.found, topic, folder, cluster, topic));
+            "that cluster. If the cluster is gone, delete the folder {}{}/ in {}, unless a tiered topic "
+            "needs it. Then repeat the erasure with --force",
+            place.found, topic, folder, topic, own.store.name()));
       if (own.terms.erases) place.found = 0;
       places.push_back(std::move(place));
     }
@@ -152,7 +159,7 @@ std::optional<bool> ArchivedRecords::is_erased(const formats::RowPlace& place) c
 Result<std::vector<ErasurePlace>> visit_stored_copies(Sieve& sieve, const StoreTerms& terms,
                                                       CleanObjects& clean) {
   StoreVisit visit{sieve, terms, clean};
-  TRIBUTARY_ASSIGN(auto places, visit_places(visit));
+  TRIBUTARY_ASSIGN(auto places, visit_places(visit, true));
   TRIBUTARY_ASSIGN(const auto others, search_origins(visit));
   places.append_range(others);
   return places;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "tributary/wire/letter_headers.h"
+
 namespace tributary::link {
 namespace {
 
@@ -24,8 +26,7 @@ std::vector<std::vector<uint8_t>> write_dead_letters(const SourceKey& source, co
     if (builder.size_so_far() + static_cast<size_t>(record.size) > kLargestBatch) seal();
     const std::string offset = std::to_string(batch.base_offset() + record.offset_delta);
     auto headers = wire::decode_headers(record).value_or(std::vector<wire::Header>{});
-    // If a dead letter was sent again and fails again, only the last failure is reported.
-    std::erase_if(headers, [](const wire::Header& header) { return header.key.starts_with(kHeaderPrefix); });
+    wire::remove_last_failure(headers, kHeaderPrefix, source.topic);
     headers.push_back({"__connect.errors.topic", as_bytes(source.topic)});
     headers.push_back({"__connect.errors.partition", as_bytes(partition)});
     headers.push_back({"__connect.errors.offset", as_bytes(offset)});

@@ -66,7 +66,7 @@ void add_letter(wire::BatchBuilder& batch, const LetterOrigin& origin, const Fai
                     deliveries = std::to_string(failed.deliveries);
   std::vector<wire::Header> headers;
   if (original != nullptr) headers = wire::decode_headers(*original).value_or(headers);
-  std::erase_if(headers, [](const wire::Header& own) { return own.key.starts_with(kLetterPrefix); });
+  wire::remove_last_failure(headers, kLetterPrefix, origin.topic);
   headers.insert(
       headers.end(),
       {{"__dlq.errors.topic", as_bytes(origin.topic)},

@@ -188,7 +188,11 @@ Result<ErasureProof> read_proof(std::vector<ErasureSite>& sites, const std::stri
   for (ErasureSite* site : left_out)
     if (!plan.names.empty()) TRIBUTARY_TRY(check_left_out(*site, plan, proof));
   for (const ErasureSite& site : sites)
-    if (site.fault) proof.state = ErasurePlace::kPending, proof.rows.push_back(row_of_fault(site));
+    if (site.fault) proof.rows.push_back(row_of_fault(site));
+  // No link passes a cancelled erasure on.
+  if (proof.state != "cancelled" &&
+      std::ranges::any_of(sites, [](const ErasureSite& one) { return one.fault.has_value(); }))
+    proof.state = ErasurePlace::kPending;
   if (proof.state == ErasurePlace::kPending) proof.ended_ms = 0;
   return proof;
 }

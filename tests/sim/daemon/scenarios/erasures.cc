@@ -237,19 +237,40 @@ void dead_letters_that_have_failed_twice(Site& site) {
   write_letter(site, "dlq.a", "orders", orders(3, 4)[0]);
   site.tool("replay dlq.a --into retries --wait");
   produce_plain(site, "retries", {other});
-  write_letter(site, "dlq.b", "retries", orders(3, 4)[0]);
+  site.feed(orders(3, 4)[0] + "\n")
+      .tool("produce dlq.b -z none -H __dlq.errors.topic=retries -H __tributary.errors.earlier.topic=orders");
+  write_letter(site, "dlq.b", "retries", other);
   site.tool("config unset --topic dlq.a errors.deadletterqueue.group.enable");
   expect_state(site, erase(site), "done");
-  site.expect_records("dlq.a", Words{other});
+  for (const char* topic : {"dlq.a", "dlq.b"}) site.expect_records(topic, Words{other});
   site.expect_records("retries", Words{other, other});
   expect_no_trace(site);
 }
 
+void dead_letters_of_a_removed_region(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1]["topics"] = "orders|dlq.*";
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  produce_plain(eu, "orders", orders(0, 10));
+  eu.tool("topic create dlq.a -p 1 -c errors.deadletterqueue.group.enable=true");
+  write_letter(eu, "dlq.a", "orders", orders(3, 4)[0]);
+  EVENTUALLY(centre.attempt("topic describe eu.dlq.a") && centre.attempt("topic describe eu.orders"));
+  EVENTUALLY(platform.values("central", "eu.dlq.a").size() == 1);
+  centre.tool("link promote eu");
+  EVENTUALLY(centre.attempt("topic erase eu.orders --key nobody --dry-run"));
+  centre.tool("link delete eu");
+  centre.tool("topic erase eu.orders {} --no-confirm --force", kCustomer);
+  EXPECT(platform.values("central", "eu.dlq.a").empty());
+}
+
 void archive_of_a_former_cluster(Site& site) {
-  use_bucket(site, ".*");
+  use_hourly_files(site, "orders");
+  site.settings["tributary.archive.topics"] = ".*";
   site.start_alone();
   site.tool("topic create orders -p 1");
-  produce_plain(site, "orders", orders(0, 10));
+  site.feed(fmt::format("{} {}\n", hour(0), orders(3, 4)[0])).tool(R"(produce orders -z none -f '%d %v\n')");
+  EVENTUALLY(!keys_with({"orders/hourly", ".avro"}).empty());
   site.tool("replay orders --into copy --wait");
   EVENTUALLY(!keys_with({"/copy/", ".log"}).empty());
   site.tool("topic delete copy");
@@ -266,7 +287,8 @@ void archive_of_a_former_cluster(Site& site) {
   const std::string errors = site.attempt("erasure status {}", id).errors;
   std::string folder;
   for (re2::StringPiece rest(errors); re2::RE2::FindAndConsume(&rest, R"(delete the folder (\S+))", &folder);)
-    for (const std::string& key : keys_with({folder})) EXPECT(bucket().objects.remove(key));
+    for (const std::string& key : keys_with({folder}))
+      if (key.starts_with(folder)) EXPECT(bucket().objects.remove(key));
   expect_state(site, erase(site), "done");
   expect_no_trace(site, {1});
 }
@@ -639,6 +661,7 @@ const Subject kSubject("erasures", {SCENARIO(logs_lose_only_the_customer),
                                     SCENARIO(name_of_a_deleted_copy_is_used_again),
                                     SCENARIO(dead_letters_that_have_failed_twice),
                                     SCENARIO(archive_of_a_former_cluster),
+                                    SCENARIO(dead_letters_of_a_removed_region),
                                     SCENARIO(archive_has_moved),
                                     SCENARIO(region_is_down_at_the_order),
                                     SCENARIO(failed_over_region_gets_the_order),
