@@ -4,6 +4,9 @@
 //   tributary.copied.INTO/…      a Copy
 //   tributary.copied.@CHECKSUM   the name of an object store that has been its archive
 //   tributary.copied.+CLUSTER    a cluster from which it has restored all topics
+//   tributary.copied.+CLUSTER/   one from which it has restored some
+//
+// A Copy that a restore has taken over from another cluster has +CLUSTER at the end of its name.
 #pragma once
 #include <set>
 
@@ -11,6 +14,9 @@
 #include "tributary/link/definition.h"
 
 namespace tributary::erasure {
+
+// As `letters_of` of a Copy without a topic: no share group of this cluster writes these dead letters.
+inline constexpr std::string_view kForeignLetters = "@foreign";
 
 struct Copy {
   std::string into;
@@ -51,6 +57,7 @@ Settings missing_notes(std::map<std::string, Copy> copies, const std::string& ar
 std::map<std::string, std::string> earlier_archives(const control::ConfigMap* settings,
                                                     const std::string& archive);
 
-std::vector<std::string> former_clusters(const control::ConfigMap* settings);
+// A topic that exists, and that is no restore, has nothing to do with a cluster from which only others are.
+std::vector<std::string> former_clusters(const control::ConfigMap* settings, bool topic_exists);
 
 }  // namespace tributary::erasure

@@ -12,6 +12,8 @@ namespace tributary::erasure {
 
 inline constexpr int64_t kMostErasedRecords = 5'000'000;  // of one topic in one place
 inline constexpr size_t kMostErasedKeys = 200'000;
+// Before a name in ErasureScope::letters_of: the letter has failed there, and then again in a share group.
+inline constexpr char kFailedEarlier = '<';
 
 // Also refuses a filter that would select other records in a copy.
 Result<link::Filter> compile_filter(std::string_view text);

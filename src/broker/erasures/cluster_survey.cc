@@ -70,7 +70,8 @@ Result<ErasureSurvey> ClusterSurvey::ask_disks(std::string_view ask, const Erasu
 Status ClusterSurvey::visit_store(const ErasureSelector& selector, bool erases, erasure::CleanObjects& clean,
                                   ErasureSurvey& survey) {
   ArchiveService& archive = service_.archive;
-  add_earlier_archives(*service_.image(), archive.store ? archive.store->name() : "", survey);
+  const control::ImagePtr image = service_.image();
+  add_earlier_archives(*image, archive.store ? archive.store->name() : "", survey);
   if (!archive.store) return {};
   if (const Status allowed = erases ? archive.hold_watch->allow_writes() : Status(); !allowed) {
     survey.places.emplace_back("archive").hold(allowed.error().message);
@@ -87,7 +88,8 @@ Status ClusterSurvey::visit_store(const ErasureSelector& selector, bool erases, 
       topics_,
       random,
       service_.node.clock.wall_ms(),
-      erasure::former_clusters(service_.image()->find_config(control::ResourceType::kBroker, ""))};
+      erasure::former_clusters(image->find_config(control::ResourceType::kBroker, ""),
+                               image->find_topic(selector.topic) && selector.scope.ids.empty())};
   TRIBUTARY_ASSIGN(const auto places, erasure::visit_stored_copies(*sieve, terms, clean));
   for (const ErasurePlace& place : places) {
     if (std::tie(place.found, place.searched) > std::tie(survey.found, survey.searched))

@@ -76,7 +76,7 @@ Result<erasure::ClusterTopics> describe_topics(ErasureService& service, const co
   if (!with_store || !service.archive.store) return topics;
   archive::ObjectStore& store = *service.archive.store;
   const archive::HourlyTarget& hourly = service.archive.hourly_writer->target();
-  std::vector<std::string> clusters = erasure::former_clusters(topics.settings()), folders;
+  std::vector<std::string> clusters = erasure::former_clusters(topics.settings(), false), folders;
   clusters.push_back(node.cluster_id);
   for (const std::string& id : clusters)
     folders.insert(folders.end(), {id + '/', fmt::format("{}/{}/", table::kTablesFolder, id)});

@@ -5,6 +5,7 @@
 #include "tributary/archive/hourly_topic.h"
 #include "tributary/base/crc32c.h"
 #include "tributary/base/name_patterns.h"
+#include "tributary/control/share_settings.h"
 #include "tributary/link/account.h"
 #include "tributary/link/mirror_topic.h"
 #include "tributary/reports/report.h"
@@ -43,13 +44,14 @@ class PresentCopies {
   PresentCopies(const ClusterTopics& cluster, Copies& copies) : cluster_(cluster), copies_(copies) {}
 
   void add_all() {
-    for (const std::string& topic : cluster_.letter_topics) add({topic, ""});
+    const auto mirrors = link::MirrorTopics::read(cluster_.settings(), {});
+    add_letter_topics(*mirrors);
     for (const link::LinkDefinition& link : cluster_.links) {
       if (link.cluster_id == cluster_.cluster_id) add_replay(link);
       add_accounts(link);
     }
-    link::MirrorTopics::read(cluster_.settings(), {})
-        ->for_each([this](const std::string& name, const link::MirrorTopic& one) { add_mirror(name, one); });
+    mirrors->for_each(
+        [this](const std::string& name, const link::MirrorTopic& one) { add_mirror(name, one); });
   }
 
  private:
@@ -72,6 +74,24 @@ class PresentCopies {
       if (!flow.dead_letter.empty())
         add({.into = flow.dead_letter, .topic = copy.into, .letters_of = copy.topic});
     add(std::move(copy), id);
+  }
+
+  // A copy of a dead-letter topic has its configs too.
+  void add_letter_topics(const link::MirrorTopics& mirrors) {
+    std::set<std::string> of_groups;
+    for (const auto& [resource, configs] : cluster_.image.configs()) {
+      const control::ConfigMap* own = cluster_.image.find_config(resource.type, resource.name);
+      if (const std::string* topic = own->value_of(control::kDeadLetterTopicSetting))
+        of_groups.insert(*topic);
+    }
+    for (const std::string& topic : cluster_.letter_topics) {
+      const link::MirrorTopic* mirror = mirrors.find(topic);
+      const bool is_foreign =
+          mirror != nullptr && mirror->describes(id_of(topic)) && mirror->cluster_id != cluster_.cluster_id;
+      const bool is_written =
+          !is_foreign || (has_left_its_source(mirror->state) && of_groups.contains(topic));
+      add({.into = topic, .topic = {}, .letters_of = is_written ? "" : std::string(kForeignLetters)});
+    }
   }
 
   // A link within the cluster has no accounts.
@@ -104,9 +124,7 @@ class PresentCopies {
       add({name, mirror.topic, mirror.link, mirror.cluster_id, {}, {}, {mirror.topic_id}}, id);
     const auto origin = archive::HourlyTopic::parse(mirror.predecessor_of(id));
     if (!origin || !mirror.restores(id)) return;
-    const bool has_foreign_letters =
-        origin->cluster_id != cluster_.cluster_id && cluster_.letter_topics.contains(name);
-    if (origin->name != name || has_foreign_letters)
+    if (origin->name != name || origin->cluster_id != cluster_.cluster_id)
       add({name, origin->name, std::string(link::kArchiveLink), origin->cluster_id, {}, {}, {origin->id}},
           id);
     if (origin->name != name) return;
@@ -129,7 +147,7 @@ Result<Copies> read_copies(const ClusterTopics& cluster) {
     if (key.starts_with(control::kUsedArchivePrefix) || key.starts_with(control::kFormerClusterPrefix))
       continue;
     Copy copy;
-    if (!reports::Reader().read(text, copy) || key_of(copy) != key)
+    if (!reports::Reader().read(text, copy) || !key.starts_with(key_of(copy)))
       return fail(Errc::kCorruption,
                   fmt::format("it is not known which topics have copies, because {0} is malformed; remove it "
                               "with 'tributary config unset --broker-defaults {0}'",
@@ -169,10 +187,11 @@ std::map<std::string, std::string> earlier_archives(const control::ConfigMap* se
   return earlier;
 }
 
-std::vector<std::string> former_clusters(const control::ConfigMap* settings) {
+std::vector<std::string> former_clusters(const control::ConfigMap* settings, bool topic_exists) {
   if (settings == nullptr) return {};
-  return settings_with(*settings, control::kFormerClusterPrefix) | std::views::values |
-         std::ranges::to<std::vector>();
+  return settings_with(*settings, control::kFormerClusterPrefix) |
+         std::views::filter([&](const auto& one) { return !topic_exists || !one.first.ends_with('/'); }) |
+         std::views::values | std::ranges::to<std::vector>();
 }
 
 }  // namespace tributary::erasure

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include "tributary/base/name_patterns.h"
+#include "tributary/erasure/sieve.h"
 #include "tributary/link/aside_topic.h"
 #include "tributary/link/mirror_topic.h"
 
@@ -91,6 +92,8 @@ class TopicSearch {
   void follow(const Copy& copy, const ErasureScope& source, const std::string& origin = {}) {
     if (!has_records_in(copy, source)) return;
     ErasureScope scope{source.letters_of};
+    for (std::string& name : scope.letters_of)
+      if (copy.topic.empty() && !name.starts_with(kFailedEarlier)) name.insert(0, 1, kFailedEarlier);
     if (copy.is_of_letters() && scope.letters_of.empty())
       scope.letters_of = {copy.topic.empty() ? origin : copy.letters_of};
     const control::TopicPtr present = cluster_.image.find_topic(copy.into);
@@ -107,17 +110,22 @@ class TopicSearch {
       if (re2::RE2::FullMatch(name->substr(topic.size()), kSideEnding)) add(*name, letters, topic);
     if (const std::string aside = link::aside_of(topic); cluster_.names.contains(aside))
       add(aside, letters, topic);
-    for (const Copy& copy : copies_)
-      if (copy.is_local() && (copy.topic.empty() || copy.topic == topic)) follow(copy, source.scope, topic);
-    for (const Copy& copy : copies_)
-      if (!copy.is_local() && copy.into == topic && source.scope.letters_of.empty()) add_letters_from(copy);
+    for (const Copy& copy : copies_) {
+      const bool takes_letters = copy.topic.empty() && copy.letters_of != kForeignLetters;
+      if (copy.is_local() && (takes_letters || copy.topic == topic)) follow(copy, source.scope, topic);
+      if (!copy.is_local() && copy.into == topic && source.scope.letters_of.empty())
+        add_copies_made_before(copy);
+    }
   }
 
-  // Dead letters that have come from another cluster name the topic as it is called there.
-  void add_letters_from(const Copy& source) {
+  // The other cluster may have made copies that have come here too. They know the topic by its name there.
+  void add_copies_made_before(const Copy& arrival) {
     for (const Copy& copy : copies_) {
-      if (copy.cluster_id == source.cluster_id && !copy.is_local() && letter_topics_.contains(copy.into))
-        follow(copy, {.letters_of = {source.topic}});
+      if (!copy.is_local() && copy.cluster_id == arrival.cluster_id && letter_topics_.contains(copy.into))
+        follow(copy, {.letters_of = {arrival.topic}});
+      if (arrival.link == link::kArchiveLink && copy.is_local() && copy.topic == arrival.topic &&
+          !copy.source_ids.empty())
+        follow(copy, {.ids = arrival.source_ids}, arrival.into);
     }
   }
 
@@ -130,6 +138,10 @@ class TopicSearch {
           (copy.link == link::kArchiveLink && copy.topic == copy.into) ||
           (present && !copy.ids.empty() && !std::ranges::contains(copy.ids, present->id)))
         continue;
+      const auto is_its_restore = [&](const Copy& one) {
+        return one.link == link::kArchiveLink && one.topic == copy.topic && find(one.into) != found_.end();
+      };
+      if (copy.is_local() && std::ranges::any_of(copies_, is_its_restore)) continue;
       const bool is_erased =
           copy.is_local() ? find(copy.topic) != found_.end() : scope_elsewhere(copy).has_value();
       if (!is_erased && !is_named(copy.topic))

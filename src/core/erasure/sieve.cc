@@ -52,8 +52,11 @@ Status Sieve::check_awaited() const {
 
 bool Sieve::is_meant_letter(const wire::RecordView& record) const {
   const auto names_origin = [this](const wire::Header& header) {
-    return std::ranges::contains(kLetterTopicHeaders, header.key) && header.value &&
-           std::ranges::contains(selector_.scope.letters_of, as_text(*header.value));
+    if (!header.value || !std::ranges::contains(kLetterTopicHeaders, header.key)) return false;
+    const auto& names = selector_.scope.letters_of;
+    const std::string name(as_text(*header.value));
+    return std::ranges::contains(names, name) ||
+           (header.key != kLetterTopicHeaders.front() && std::ranges::contains(names, kFailedEarlier + name));
   };
   return std::ranges::any_of(wire::decode_headers(record).value_or(std::vector<wire::Header>()),
                              names_origin);

@@ -103,7 +103,8 @@ Result<std::vector<ErasurePlace>> search_origins(StoreVisit& own) {
       place.name = fmt::format("{} of {}/{}", place.name, cluster, topic);
       if (place.found > 0)
         place.give_up(fmt::format(
-            "this cluster has restored records from there, and {} of them match. Erase the topic {} in "
+            "this cluster has restored topics from that archive, and {} records match there. Erase the topic "
+            "{} in "
             "that cluster. If the cluster is gone, delete the folder {}{}/ in {}, unless a tiered topic "
             "needs it. Then repeat the erasure with --force",
             place.found, topic, folder, topic, own.store.name()));

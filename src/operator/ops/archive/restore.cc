@@ -444,6 +444,8 @@ Result<std::vector<RestoredTopic>> restore_chosen(Session& session, RestoreOptio
   // Before the topics, whose retention may depend on them.
   if (options.all && (is_held || !options.is_recovery))
     TRIBUTARY_TRY(restore_settings(session, options, source.cluster, is_held));
+  if (!options.all && !options.dry_run && !planned.empty())
+    TRIBUTARY_TRY(restore_notes_for_some(session, source.cluster));
   const size_t wanted = planned.size();
   TRIBUTARY_ASSIGN(RestoreOrders orders, begin_restores(session, options, source, std::move(planned)));
   const bool has_begun = !options.dry_run && !orders.empty();

@@ -64,17 +64,24 @@ Status restore_configs(Session& session, const std::vector<ConfigChange>& change
 }
 
 // An erasure has to find the restored copies of a topic. It also searches the archive of a former cluster.
-Status restore_copy_notes(Session& session, const std::string& cluster, const Json& items) {
+Status restore_copy_notes(Session& session, const std::string& cluster, const Json& items,
+                          bool has_all_topics) {
   constexpr size_t kMostAtOnce = 200;
   std::vector<ConfigChange> changes;
   TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
-  if (here.cluster_id != cluster)
+  const std::string ending = here.cluster_id == cluster ? "" : '+' + cluster;
+  if (!ending.empty())
     changes.push_back(
-        {ConfigOperation::kSet, fmt::format("{}{}", control::kFormerClusterPrefix, cluster), cluster});
+        {ConfigOperation::kSet,
+         fmt::format("{}{}{}", control::kFormerClusterPrefix, cluster, has_all_topics ? "" : "/"), cluster});
   for (const Json& item : items) {
-    if (const std::string name(text_in(item, "name"));
-        item["type"] == "state" && name.starts_with(control::kCopiedPrefix))
-      changes.push_back({ConfigOperation::kSet, name, std::string(text_in(item, "value"))});
+    const std::string name(text_in(item, "name")), value(text_in(item, "value"));
+    if (item["type"] != "state" || !name.starts_with(control::kCopiedPrefix)) continue;
+    if (!name.starts_with(control::kFormerClusterPrefix) && !name.starts_with(control::kUsedArchivePrefix)) {
+      changes.push_back({ConfigOperation::kSet, name + ending, value});
+    } else if (has_all_topics) {
+      changes.push_back({ConfigOperation::kSet, name, value});
+    }
   }
   for (const auto some : changes | std::views::chunk(kMostAtOnce))
     TRIBUTARY_TRY(change_records(session, "the notes on copies", {some.begin(), some.end()}));
@@ -82,6 +89,17 @@ Status restore_copy_notes(Session& session, const std::string& cluster, const Js
 }
 
 }  // namespace
+
+Status restore_notes_for_some(Session& session, const std::string& cluster) {
+  TRIBUTARY_ASSIGN(const Metadata here, session.cluster().metadata(std::vector<std::string>{}));
+  if (here.cluster_id == cluster) return {};
+  const auto items = read_archived_settings(session, cluster);
+  if (!items && items.error().code == Errc::kCancelled) return tl::unexpected<Error>(items.error());
+  if (!items)
+    session.report.warn("an erasure will not know which of that cluster's topics are copies of others: " +
+                        items.error().message);
+  return restore_copy_notes(session, cluster, items.value_or(Json::array()), false);
+}
 
 Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster,
                         bool is_held) {
@@ -104,7 +122,7 @@ Status restore_settings(Session& session, const RestoreOptions& options, const s
           {ConfigOperation::kSet, std::string(text_in(item, "name")), std::string(text_in(item, "value"))});
   }
   if (!changes.empty()) TRIBUTARY_TRY(restore_configs(session, changes, options, is_held));
-  if (!options.dry_run) TRIBUTARY_TRY(restore_copy_notes(session, cluster, *items));
+  if (!options.dry_run) TRIBUTARY_TRY(restore_copy_notes(session, cluster, *items, true));
   return restore_users(session, options, cluster, *items);
 }
 

@@ -10,5 +10,7 @@ namespace tributary::ops {
 // own; in a recovery, a value from its files does not count. Remarks tell what was set, and what was not.
 Status restore_settings(Session& session, const RestoreOptions& options, const std::string& cluster,
                         bool is_held);
+// For a restore of some topics of another cluster: takes over what it knew of copies (erasure/copies.h).
+Status restore_notes_for_some(Session& session, const std::string& cluster);
 
 }  // namespace tributary::ops

@@ -260,8 +260,34 @@ void dead_letters_of_a_removed_region(Site& site) {
   centre.tool("link promote eu");
   EVENTUALLY(centre.attempt("topic erase eu.orders --key nobody --dry-run"));
   centre.tool("link delete eu");
+  centre.tool("topic create orders -p 1");
+  centre.tool("topic create dlq.own -p 1 -c errors.deadletterqueue.group.enable=true");
+  write_letter(centre, "dlq.own", "orders", orders(3, 4)[0]);
+  centre.tool("topic erase orders {} --no-confirm --force", kCustomer);
+  EXPECT(platform.values("central", "eu.dlq.a").size() == 1 && platform.values("central", "dlq.own").empty());
+  write_letter(centre, "dlq.own", "orders", orders(3, 4)[0]);
   centre.tool("topic erase eu.orders {} --no-confirm --force", kCustomer);
-  EXPECT(platform.values("central", "eu.dlq.a").empty());
+  EXPECT(platform.values("central", "eu.dlq.a").empty() && platform.values("central", "dlq.own").size() == 1);
+}
+
+void some_topics_of_another_cluster(Site& site) {
+  use_bucket(site, ".*");
+  site.start_alone();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 10));
+  for (const char* copy : {"copy", "left"}) site.tool("replay orders --into {} --wait", copy);
+  os::sleep(kMinute);
+  const std::string lost = site.json("cluster info").at("cluster_id");
+  site.kill({1});
+  site[1].erase(site[1].log_dirs);
+  site.start_alone();
+  site.tool("restore orders --into old --cluster={} --wait", lost);
+  site.tool("restore copy --cluster={} --wait", lost);
+  const std::string id = erase(site, "old");
+  expect_state(site, id, "incomplete");
+  site.expect_records("copy", orders(0, 10, false));
+  EXPECT(
+      says(site.attempt("erasure status {}", id), 1, {lost + "/orders/", lost + "/copy/", lost + "/left/"}));
 }
 
 void archive_of_a_former_cluster(Site& site) {
@@ -661,6 +687,7 @@ const Subject kSubject("erasures", {SCENARIO(logs_lose_only_the_customer),
                                     SCENARIO(name_of_a_deleted_copy_is_used_again),
                                     SCENARIO(dead_letters_that_have_failed_twice),
                                     SCENARIO(archive_of_a_former_cluster),
+                                    SCENARIO(some_topics_of_another_cluster),
                                     SCENARIO(dead_letters_of_a_removed_region),
                                     SCENARIO(archive_has_moved),
                                     SCENARIO(region_is_down_at_the_order),
