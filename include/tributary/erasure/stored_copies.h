@@ -1,6 +1,7 @@
 // Searches, and erases from, all that the object store has of a topic name: the archived segments of every
 // topic that has had it, the hourly files, the tables, and old versions of these. Calls wait for the store.
 #pragma once
+#include <set>
 #include <unordered_map>
 
 #include "tributary/archive/hourly_target.h"
@@ -21,6 +22,9 @@ struct StoreTerms {
   Random& random;
   TimestampMs now = 0;
   std::vector<std::string> former_clusters = {};  // see copies.h
+  // These clusters erase the named topics and their copies themselves, and have their own part in the proof.
+  std::set<std::string> erasing_clusters = {};
+  std::vector<std::string> names = {};
 };
 
 // Returns the places that exist. One with `found` records needs another round, even if they are erased now.

@@ -43,6 +43,18 @@ void add_earlier_archives(const control::Image& image, const std::string& archiv
                              name, key));
 }
 
+std::set<std::string> sources_in_platform(const control::Image& image, const reports::Erasure& erasure) {
+  std::set<std::string> clusters;
+  for (const std::string& link : erasure.links) {
+    const auto accounts =
+        link::LinkAccounts::read(link, image.find_config(control::ResourceType::kBroker, ""));
+    for (const auto& [name, account] : accounts.topics)
+      if (!account.generations.empty() && account.generations.back().gone_ms == 0)
+        clusters.insert(account.generations.back().cluster_id);
+  }
+  return clusters;
+}
+
 }  // namespace
 
 Result<ErasureSurvey> ClusterSurvey::ask_disks(std::string_view ask, const ErasureSelector& selector) {
@@ -89,7 +101,9 @@ Status ClusterSurvey::visit_store(const ErasureSelector& selector, bool erases, 
       random,
       service_.node.clock.wall_ms(),
       erasure::former_clusters(image->find_config(control::ResourceType::kBroker, ""),
-                               image->find_topic(selector.topic) && selector.scope.ids.empty())};
+                               image->find_topic(selector.topic) && selector.scope.ids.empty()),
+      sources_in_platform(*image, erasure_),
+      erasure_.names};
   TRIBUTARY_ASSIGN(const auto places, erasure::visit_stored_copies(*sieve, terms, clean));
   for (const ErasurePlace& place : places) {
     if (std::tie(place.found, place.searched) > std::tie(survey.found, survey.searched))

@@ -9,8 +9,9 @@ namespace tributary::broker {
 class ClusterSurvey {
  public:
   // `topics` are all that the erasure has in this cluster.
-  ClusterSurvey(ErasureService& service, std::vector<std::string> topics, GoesOn goes_on)
-      : service_(service), topics_(std::move(topics)), goes_on_(std::move(goes_on)) {}
+  ClusterSurvey(ErasureService& service, const reports::Erasure& erasure, std::vector<std::string> topics,
+                GoesOn goes_on)
+      : service_(service), erasure_(erasure), topics_(std::move(topics)), goes_on_(std::move(goes_on)) {}
 
   // Changes no record. Gives the selector the topic's ID, its present ends, and the keys to erase.
   Result<reports::ErasureSurvey> search(reports::ErasureSelector& selector);
@@ -25,6 +26,7 @@ class ClusterSurvey {
                      reports::ErasureSurvey& survey);
 
   ErasureService& service_;
+  const reports::Erasure& erasure_;
   const std::vector<std::string> topics_;
   const GoesOn goes_on_;
 };

@@ -58,7 +58,8 @@ Result<ErasureReply> search_topic(ErasureService& service, const ErasureCall& ca
   std::vector<std::string> topics = call.erasure.names;
   for (const reports::ErasedTopic& one : call.elsewhere)
     if (one.cluster_id == service.node.cluster_id) topics.push_back(one.topic);
-  TRIBUTARY_ASSIGN(reply.survey, ClusterSurvey(service, std::move(topics), goes_on).search(selector));
+  TRIBUTARY_ASSIGN(reply.survey,
+                   ClusterSurvey(service, call.erasure, std::move(topics), goes_on).search(selector));
   Erasure planned = call.erasure;
   std::tie(planned.topic, planned.scope) = std::tie(selector.topic, selector.scope);
   TRIBUTARY_ASSIGN(const auto sources, unreached_sources(service, planned, call.elsewhere));

@@ -212,7 +212,8 @@ Result<std::optional<ErasureSelector>> ErasureRounds::recall(const Erasure& eras
 }
 
 Status ErasureRounds::search_again(const Erasure& erasure, ErasureSelector& selector, const GoesOn& goes_on) {
-  TRIBUTARY_TRY(ClusterSurvey(service_, topics_of(*service_.image(), erasure.id), goes_on).search(selector));
+  TRIBUTARY_TRY(
+      ClusterSurvey(service_, erasure, topics_of(*service_.image(), erasure.id), goes_on).search(selector));
   return spread_selectors(service_, {selector}, goes_on);
 }
 
@@ -286,8 +287,9 @@ Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<Er
     TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
   }
   if (std::exchange(memory.revision, selector->revision) != selector->revision) memory.clean.clear();
-  TRIBUTARY_ASSIGN(auto survey, ClusterSurvey(service_, topics_of(*service_.image(), erasure.id), goes_on)
-                                    .erase(*selector, memory.clean));
+  TRIBUTARY_ASSIGN(auto survey,
+                   ClusterSurvey(service_, erasure, topics_of(*service_.image(), erasure.id), goes_on)
+                       .erase(*selector, memory.clean));
   places = std::move(survey.places);
   if (std::ranges::any_of(places, [](const ErasurePlace& one) { return one.erased > 0; }))
     memory.idle_rounds = 0;

@@ -80,14 +80,17 @@ Result<std::vector<ErasurePlace>> visit_places(StoreVisit& visit, bool has_own_f
 // But consumers and restores here can get their records.
 Result<std::vector<ErasurePlace>> search_origins(StoreVisit& own) {
   std::vector<std::pair<std::string, std::string>> origins(std::from_range, own.origins);
-  for (const std::string& cluster : own.terms.former_clusters) origins.emplace_back(cluster, own.topic);
+  for (const std::string& cluster : own.terms.former_clusters)
+    if (!own.terms.erasing_clusters.contains(cluster)) origins.emplace_back(cluster, own.topic);
   std::set<std::pair<std::string, std::string>> seen{{own.terms.cluster_id, own.topic}};
   for (const std::string& topic : own.terms.topics) seen.emplace(own.terms.cluster_id, topic);
   own.sieve.notes_keys = false;
   std::vector<ErasurePlace> places;
   for (size_t next = 0; next < origins.size(); ++next) {
     const auto [cluster, topic] = origins[next];
-    if (!seen.emplace(cluster, topic).second) continue;
+    const bool is_erased_there =
+        own.terms.erasing_clusters.contains(cluster) && std::ranges::contains(own.terms.names, topic);
+    if (is_erased_there || !seen.emplace(cluster, topic).second) continue;
     archive::HourlyTarget target = own.terms.target;
     if (target.folder == fmt::format("hourly/{}/", own.terms.cluster_id))
       target.folder = fmt::format("hourly/{}/", cluster);

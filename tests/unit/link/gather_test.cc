@@ -534,9 +534,11 @@ TEST_F(GatherTest, DeadLetterThatFailsAgain_TellsOfTheLastFailure) {
   catch_up(source, add("bids", flow));
   wire::RecordIterator records(wire::BatchView::parse(letters_.at(0))->payload(), 1);
   const auto told = *wire::decode_headers(*records.next());
-  ASSERT_EQ(told.size(), 5u);
+  ASSERT_EQ(told.size(), 6u);
   EXPECT_EQ(told[0].key, "own");
-  EXPECT_EQ(as_text(*told[1].value), "bids");
+  EXPECT_EQ(told[1].key, "__tributary.errors.earlier.topic");
+  EXPECT_EQ(as_text(*told[1].value), "old");
+  EXPECT_EQ(as_text(*told[2].value), "bids");
 }
 
 TEST_F(GatherTest, DeadLetterWithASchemaId_TellsWhatIsWrongWithIt) {
