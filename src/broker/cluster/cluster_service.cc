@@ -13,6 +13,7 @@
 #include "tributary/base/text.h"
 #include "tributary/config/resolve.h"
 #include "tributary/control/access_rules.h"
+#include "tributary/control/process_id.h"
 #include "tributary/control/supported_features.h"
 
 namespace tributary::broker {
@@ -65,7 +66,7 @@ ClusterMemberOptions ClusterService::member_options(const NodeStart& start) cons
   life.node = node.node_id;
   life.cluster_id = node.cluster_id;
   life.random = &start.random;
-  life.incarnation = Uuid::generate(start.random);
+  life.incarnation = control::make_process_id(start.random, node.clock.wall_ms());
   life.endpoints = start.listeners.client_endpoints();
   if (!node.rack.empty()) life.rack = node.rack;
   life.log_directories = start.directories.ids;

@@ -1,5 +1,6 @@
 // Brokers that register, send heartbeats, stop and crash, and what becomes of their partitions.
 #include "quorum_controller_fixture.h"
+#include "tributary/control/process_id.h"
 
 namespace tributary::control {
 namespace {
@@ -95,6 +96,20 @@ TEST_F(QuorumControllerTest, RestartOnTheSameDirectories_IsLetInAtOnce) {
   EXPECT_EQ(partition("t").isr, nodes({2, 3}));
   EXPECT_EQ(partition("t").leader, NodeId{2});
   EXPECT_FALSE(beat(1).is_fenced);
+}
+
+TEST_F(QuorumControllerTest, LateRegistrationOfAKilledProcess_LeavesItsSuccessorAlone) {
+  Random random(1);
+  auto killed = registration(1), running = registration(1), next = registration(1);
+  killed.incarnation_id = make_process_id(random, 1'800'000'000'255);
+  running.incarnation_id = make_process_id(random, 1'800'000'000'256);
+  next.incarnation_id = make_process_id(random, 1'800'000'000'257);
+  ASSERT_EQ(register_broker(running), ErrorCode::kNone);
+  EXPECT_EQ(register_broker(killed), ErrorCode::kDuplicateBrokerRegistration);
+  EXPECT_EQ(register_broker(next), ErrorCode::kNone);
+  // A process whose clock was set back only has to wait.
+  pass(2001);
+  EXPECT_EQ(register_broker(killed), ErrorCode::kNone);
 }
 
 TEST_F(QuorumControllerTest, LevelThatABrokerLacks_IsRefused) {

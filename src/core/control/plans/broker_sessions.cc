@@ -11,6 +11,7 @@
 #include "tributary/base/assert.h"
 #include "tributary/base/parse_number.h"
 #include "tributary/base/text.h"
+#include "tributary/control/process_id.h"
 #include "tributary/control/supported_features.h"
 #include "tributary/wire/own_tags.h"
 
@@ -246,6 +247,7 @@ void BrokerSessions::note_busy(NodeId broker) {
 // ---- registration
 
 // A process locks its directories while it lives, so a new process that has all of them is its successor.
+// But the network can deliver the registration of a killed process after that of its successor.
 bool BrokerSessions::is_other_process_alive(const BrokerImage& known,
                                             const BrokerRegistrationRequest& request, int64_t now_ms) const {
   if (known.incarnation == request.incarnation_id) return false;
@@ -257,7 +259,7 @@ bool BrokerSessions::is_other_process_alive(const BrokerImage& known,
   if (!is_alive(known, now_ms)) return has_moved && may_have_paused;
   const bool is_successor = !known.log_directories.empty() && !has_moved &&
                             std::ranges::is_permutation(known.log_directories, request.log_dirs);
-  return !is_successor;
+  return !is_successor || has_started_before(request.incarnation_id, known.incarnation);
 }
 
 ErrorCode BrokerSessions::check(const Image& image, const BrokerRegistrationRequest& request,
