@@ -30,6 +30,8 @@ TimestampMs end_of(Hour hour, const TimeZone& zone);
 // Returns the last time, not after `timestamp`, at which the zone's clocks showed a full hour.
 TimestampMs floor_to_hour(TimestampMs timestamp, const TimeZone& zone);
 
+// What the keys of a cluster's hourly files begin with, unless a prefix is configured.
+std::string default_hourly_prefix(std::string_view cluster_id);
 std::string hour_folder(std::string_view topic, Hour hour, HourlyLayout layout);
 
 // Returns the hours that end after `after` and not later than `until`, in order.

@@ -46,6 +46,8 @@ struct ClusterTopics {
   const control::ConfigMap* settings() const { return image.find_config(control::ResourceType::kBroker, ""); }
 };
 
+// Adds `copy`, or its IDs if `copies` has a note on the same topics.
+void join(std::map<std::string, Copy>& copies, Copy copy);
 // Returns, by the names of their settings, those that are noted and those that the cluster shows now.
 Result<std::map<std::string, Copy>> read_copies(const ClusterTopics& cluster);
 

@@ -60,7 +60,7 @@ Status HourlyWriter::open(const config::Values& values) {
   if (service_.hourly_store) files = &hdfs_.emplace(*service_.hourly_store);
   const std::string prefix = values.get_string("tributary.archive.hourly.prefix");
   archive::HourlyTarget& target = target_.emplace(archive::HourlyTarget{
-      store, *files, prefix.empty() ? fmt::format("hourly/{}/", node_.cluster_id) : prefix,
+      store, *files, prefix.empty() ? archive::default_hourly_prefix(node_.cluster_id) : prefix,
       values.get_list("tributary.archive.hourly.hdfs.urls"), options,
       2 * values.get_long("tributary.archive.interval.ms")});
   target.schema_of = [directory = values.get_string("tributary.archive.hourly.schema.dir"), options](

@@ -10,6 +10,7 @@ namespace tributary::broker {
 namespace {
 
 constexpr std::chrono::milliseconds kNotingDelay{500}, kNotingRetry{2'000}, kArchiveRetry{10'000};
+constexpr int64_t kFailuresUntilWarning = 15;
 
 const control::ConfigMap* cluster_settings(const control::Image& image) {
   return image.find_config(control::ResourceType::kBroker, "");
@@ -42,16 +43,21 @@ void CopyNotes::on_image(const control::ImagePtr& before, const control::Image& 
 
 Status CopyNotes::catch_up() {
   const Lock alone(catching_up_);
-  for (Lock lock(mutex_); !deleted_.empty(); deleted_.pop_front()) {
-    const auto [image, links] = deleted_.front();
-    lock.unlock();
+  for (const auto& [image, links] : take_deleted()) {
     erasure::ClusterTopics cluster{.image = *image, .cluster_id = service_.node.cluster_id, .links = links};
     image->for_each_topic([&](const control::TopicPtr& topic) { cluster.names.insert(topic->name); });
     // A malformed note stays so in this image. Erasures report it.
-    if (const auto copies = erasure::read_copies(cluster)) TRIBUTARY_TRY(store(*copies, ""));
-    lock.lock();
+    if (auto copies = erasure::read_copies(cluster))
+      for (erasure::Copy& copy : *copies | std::views::values) erasure::join(unnoted_, std::move(copy));
   }
+  TRIBUTARY_TRY(store(unnoted_, ""));
+  unnoted_.clear();
   return {};
+}
+
+std::vector<CopyNotes::DeletedLinks> CopyNotes::take_deleted() {
+  const Lock lock(mutex_);
+  return std::exchange(deleted_, {});
 }
 
 // Brokers can differ in their archives, so each notes its own.
@@ -78,8 +84,10 @@ Status CopyNotes::store(const std::map<std::string, erasure::Copy>& copies, cons
 // Another broker may have stored the same just now.
 void CopyNotes::run() {
   const Status noted = catch_up().and_then([this] { return note_present(); });
+  failures_ = noted ? 0 : failures_ + 1;
   if (noted) return;
-  spdlog::debug("cannot note which topics have copies, will retry: {}", noted.error().message);
+  spdlog::log(failures_ == kFailuresUntilWarning ? spdlog::level::warn : spdlog::level::debug,
+              "cannot note for erasures which topics have copies, will retry: {}", noted.error().message);
   job_.run_after(kNotingRetry);
 }
 

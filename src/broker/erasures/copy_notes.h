@@ -23,12 +23,15 @@ class CopyNotes {
   };
 
   void run();
+  std::vector<DeletedLinks> take_deleted();
   Status note_present();
   Status store(const std::map<std::string, erasure::Copy>& copies, const std::string& archive);
 
   ErasureService& service_;
   Mutex catching_up_, mutex_;
-  std::deque<DeletedLinks> deleted_ GUARDED_BY(mutex_);
+  std::vector<DeletedLinks> deleted_ GUARDED_BY(mutex_);
+  std::map<std::string, erasure::Copy> unnoted_ GUARDED_BY(catching_up_);
+  int64_t failures_ = 0;  // of the job, in a row
   JobPool::Job job_;
 };
 

@@ -46,6 +46,10 @@ TimestampMs floor_to_hour(TimestampMs timestamp, const TimeZone& zone) {
   return timestamp_of(time - std::chrono::minutes(local.minute()) - std::chrono::seconds(local.second()));
 }
 
+std::string default_hourly_prefix(std::string_view cluster_id) {
+  return fmt::format("hourly/{}/", cluster_id);
+}
+
 std::string hour_folder(std::string_view topic, Hour hour, HourlyLayout layout) {
   const std::string_view form = layout == HourlyLayout::kHive ? "{}/dt={:04}-{:02}-{:02}/hr={:02}"
                                                               : "{}/hourly/{:04}/{:02}/{:02}/{:02}";

@@ -32,13 +32,6 @@ void join_ids(std::vector<Uuid>& ids, const std::vector<Uuid>& more) {
   if (ids.size() > kMostIds) ids.erase(ids.begin(), ids.end() - kMostIds);
 }
 
-void join(Copies& copies, Copy copy) {
-  const auto ids = std::exchange(copy.ids, {}), source_ids = std::exchange(copy.source_ids, {});
-  Copy& known = copies.try_emplace(key_of(copy), copy).first->second;
-  join_ids(known.ids, ids);
-  join_ids(known.source_ids, source_ids);
-}
-
 class PresentCopies {
  public:
   PresentCopies(const ClusterTopics& cluster, Copies& copies) : cluster_(cluster), copies_(copies) {}
@@ -138,6 +131,13 @@ class PresentCopies {
 };
 
 }  // namespace
+
+void join(Copies& copies, Copy copy) {
+  const auto ids = std::exchange(copy.ids, {}), source_ids = std::exchange(copy.source_ids, {});
+  Copy& known = copies.try_emplace(key_of(copy), copy).first->second;
+  join_ids(known.ids, ids);
+  join_ids(known.source_ids, source_ids);
+}
 
 Result<Copies> read_copies(const ClusterTopics& cluster) {
   Copies copies;

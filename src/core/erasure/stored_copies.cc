@@ -92,8 +92,8 @@ Result<std::vector<ErasurePlace>> search_origins(StoreVisit& own) {
         own.terms.erasing_clusters.contains(cluster) && std::ranges::contains(own.terms.names, topic);
     if (is_erased_there || !seen.emplace(cluster, topic).second) continue;
     archive::HourlyTarget target = own.terms.target;
-    if (target.folder == fmt::format("hourly/{}/", own.terms.cluster_id))
-      target.folder = fmt::format("hourly/{}/", cluster);
+    if (target.folder == archive::default_hourly_prefix(own.terms.cluster_id))
+      target.folder = archive::default_hourly_prefix(cluster);
     const StoreTerms terms{target, cluster, false, {}, own.terms.random, own.terms.now};
     StoreVisit visit{own.sieve, terms, own.clean, topic, true};
     TRIBUTARY_ASSIGN(auto found,
@@ -107,8 +107,8 @@ Result<std::vector<ErasurePlace>> search_origins(StoreVisit& own) {
       if (place.found > 0)
         place.give_up(fmt::format(
             "this cluster has restored topics from that archive, and {} records match there. Erase the topic "
-            "{} in "
-            "that cluster. If the cluster is gone, delete the folder {}{}/ in {}, unless a tiered topic "
+            "{} in that cluster. If the cluster is gone, delete the folder {}{}/ in {}, unless a tiered "
+            "topic "
             "needs it. Then repeat the erasure with --force",
             place.found, topic, folder, topic, own.store.name()));
       if (own.terms.erases) place.found = 0;
