@@ -18,6 +18,10 @@ namespace tributary::erasure {
 // As `letters_of` of a Copy without a topic: no share group of this cluster writes these dead letters.
 inline constexpr std::string_view kForeignLetters = "@foreign";
 
+// A note has only the last IDs. If it has so many, any deleted topic with the name may have taken part.
+inline constexpr size_t kMostNotedIds = 32;
+inline bool are_all_known(const std::vector<Uuid>& ids) { return !ids.empty() && ids.size() < kMostNotedIds; }
+
 struct Copy {
   std::string into;
   std::string topic;  // empty: any topic, whose dead letters share groups write

@@ -3,6 +3,7 @@
 #pragma once
 #include <functional>
 #include <map>
+#include <set>
 
 #include "tributary/formats/row_places.h"
 #include "tributary/link/filter.h"
@@ -30,6 +31,10 @@ class Sieve {
   static Result<std::unique_ptr<Sieve>> make(const reports::ErasureSelector& selector, SieveTerms terms);
 
   const reports::ErasureSelector& selector() const { return selector_; }
+  // Returns false for a topic that only has, or had, the same name as a copy. A zero ID is an unknown one.
+  bool takes_topic(const Uuid& topic_id) const;
+  // A topic that it takes was restored from this one. Returns whether that is new.
+  bool add_ancestor(const Uuid& topic_id) { return ancestors_.insert(topic_id).second; }
   // Returns from which offset on the records of a topic with this ID stay.
   Offset end_of(const Uuid& topic_id, int32_t partition) const;
   Status check_awaited() const;
@@ -66,6 +71,7 @@ class Sieve {
   const link::Filter::Reads reads_;
   const SieveTerms terms_;
   link::Filter::Scratch scratch_;
+  std::set<Uuid> ancestors_;
   Keys erased_keys_, noted_keys_;
   size_t noted_count_ = 0;
   Tally tally_;

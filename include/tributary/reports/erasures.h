@@ -37,9 +37,9 @@ struct ErasurePlace {
 // Limits an erasure to the part of a topic that is a copy.
 struct ErasureScope {
   std::vector<std::string> letters_of = {};  // if there are any, only the dead letters of these topics count
-  std::vector<Uuid> ids = {};  // if there are any, the copy was deleted, and the present topic is another one
+  std::vector<Uuid> ids = {};  // if there are any, the other topics that have or had the name are no copies
 
-  bool is_whole() const { return letters_of.empty() && ids.empty(); }
+  bool takes(const Uuid& id) const { return ids.empty() || std::ranges::contains(ids, id); }
   bool widen(const ErasureScope& other);  // returns whether it has changed
   void fields(auto& f) { f("letters_of", letters_of, "ids", ids); }
   bool operator==(const ErasureScope&) const = default;

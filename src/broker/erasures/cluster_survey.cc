@@ -93,6 +93,7 @@ Status ClusterSurvey::visit_store(const ErasureSelector& selector, bool erases, 
                                                                      .goes_on = goes_on_}));
   sieve->notes_keys = survey.is_compacted && !erases;
   Random random = Random::from_system();
+  const control::TopicPtr present = image->find_topic(selector.topic);
   const erasure::StoreTerms terms{
       archive.hourly_writer->target(),
       service_.node.cluster_id,
@@ -101,7 +102,7 @@ Status ClusterSurvey::visit_store(const ErasureSelector& selector, bool erases, 
       random,
       service_.node.clock.wall_ms(),
       erasure::former_clusters(image->find_config(control::ResourceType::kBroker, ""),
-                               image->find_topic(selector.topic) && selector.scope.ids.empty()),
+                               present && selector.scope.takes(present->id)),
       sources_in_platform(*image, erasure_),
       erasure_.names};
   TRIBUTARY_ASSIGN(const auto places, erasure::visit_stored_copies(*sieve, terms, clean));
@@ -134,7 +135,7 @@ Result<ErasureSurvey> ClusterSurvey::search_once(ErasureSelector& selector) {
 Result<ErasureSurvey> ClusterSurvey::search(ErasureSelector& selector) {
   const control::TopicPtr topic = service_.image()->find_topic(selector.topic);
   if (topic) selector.topic_id = topic->id, selector.ends.clear();
-  if (topic && !selector.scope.ids.empty()) selector.ends.resize(topic->partitions.size(), 0);
+  if (topic && !selector.scope.takes(topic->id)) selector.ends.resize(topic->partitions.size(), 0);
   // No topic has this ID, so all that have had the name count as earlier ones.
   if (selector.topic_id == Uuid()) selector.topic_id.bytes.fill(0xff);
   ++selector.revision;

@@ -281,11 +281,7 @@ Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<Er
     return {};
   }
   const control::TopicPtr topic = service_.image()->find_topic(erasure.topic);
-  if (topic && topic->id != selector->topic_id) {
-    if (!selector->topic_id.is_zero())
-      selector->scope.ids.clear();  // it may be a restore of the deleted copy
-    TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
-  }
+  if (topic && topic->id != selector->topic_id) TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
   if (std::exchange(memory.revision, selector->revision) != selector->revision) memory.clean.clear();
   TRIBUTARY_ASSIGN(auto survey,
                    ClusterSurvey(service_, erasure, topics_of(*service_.image(), erasure.id), goes_on)

@@ -26,10 +26,9 @@ auto settings_with(const control::ConfigMap& settings, std::string_view prefix) 
 }
 
 void join_ids(std::vector<Uuid>& ids, const std::vector<Uuid>& more) {
-  constexpr size_t kMostIds = 32;
   for (const Uuid& id : more)
     if (!id.is_zero() && !std::ranges::contains(ids, id)) ids.push_back(id);
-  if (ids.size() > kMostIds) ids.erase(ids.begin(), ids.end() - kMostIds);
+  if (ids.size() > kMostNotedIds) ids.erase(ids.begin(), ids.end() - kMostNotedIds);
 }
 
 class PresentCopies {

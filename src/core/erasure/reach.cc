@@ -34,9 +34,9 @@ std::vector<link::AccountName> presumed_copies(const ClusterTopics& cluster, con
   return names;
 }
 
-bool has_records_in(const Copy& copy, const ErasureScope& source) {
-  return source.ids.empty() || copy.source_ids.empty() ||
-         std::ranges::find_first_of(copy.source_ids, source.ids) != copy.source_ids.end();
+bool may_overlap(const std::vector<Uuid>& some, const std::vector<Uuid>& others) {
+  return !are_all_known(some) || !are_all_known(others) ||
+         std::ranges::find_first_of(some, others) != some.end();
 }
 
 class TopicSearch {
@@ -90,14 +90,12 @@ class TopicSearch {
 
   // A dead letter names its topic in every copy, also if it fails again in another topic.
   void follow(const Copy& copy, const ErasureScope& source, const std::string& origin = {}) {
-    if (!has_records_in(copy, source)) return;
-    ErasureScope scope{source.letters_of};
+    if (!may_overlap(copy.source_ids, source.ids)) return;
+    ErasureScope scope{source.letters_of, copy.ids};
     for (std::string& name : scope.letters_of)
       if (copy.topic.empty() && !name.starts_with(kFailedEarlier)) name.insert(0, 1, kFailedEarlier);
     if (copy.is_of_letters() && scope.letters_of.empty())
       scope.letters_of = {copy.topic.empty() ? origin : copy.letters_of};
-    const control::TopicPtr present = cluster_.image.find_topic(copy.into);
-    if (present && !std::ranges::contains(copy.ids, present->id)) scope.ids = copy.ids;
     add(copy.into, scope, origin);
   }
 
@@ -113,9 +111,22 @@ class TopicSearch {
     for (const Copy& copy : copies_) {
       const bool takes_letters = copy.topic.empty() && copy.letters_of != kForeignLetters;
       if (copy.is_local() && (takes_letters || copy.topic == topic)) follow(copy, source.scope, topic);
-      if (!copy.is_local() && copy.into == topic && source.scope.letters_of.empty())
+      if (is_restore_of(copy, source)) follow(copy, source.scope);
+      if (!copy.is_local() && copy.into == topic && source.scope.letters_of.empty() &&
+          may_overlap(copy.ids, source.scope.ids))
         add_copies_made_before(copy);
     }
+  }
+
+  // A name means the topic of a cluster that was restored from, unless a topic of this cluster's own has it.
+  bool is_restore_of(const Copy& copy, const ErasureSelector& source) const {
+    if (copy.link != link::kArchiveLink || copy.topic != source.topic) return false;
+    const auto has_kept_the_name = [&](const Copy& one) {
+      return one.link == copy.link && one.cluster_id == copy.cluster_id && one.topic == copy.topic &&
+             one.into == copy.topic;
+    };
+    return !source.scope.ids.empty() || !cluster_.image.find_topic(source.topic) ||
+           std::ranges::any_of(copies_, has_kept_the_name);
   }
 
   // The other cluster may have made copies that have come here too. They know the topic by its name there.
@@ -131,19 +142,21 @@ class TopicSearch {
 
   // A filter cannot tell from which source a record of an aggregate topic has come.
   std::string objection_to(const ErasureSelector& selector) const {
-    if (is_named(selector.topic) || !selector.scope.is_whole()) return {};
     const control::TopicPtr present = cluster_.image.find_topic(selector.topic);
+    if (is_named(selector.topic) || !selector.scope.letters_of.empty() ||
+        (present && !selector.scope.takes(present->id)))
+      return {};
     for (const Copy& copy : copies_) {
       if (copy.into != selector.topic || copy.is_of_letters() ||
           (copy.link == link::kArchiveLink && copy.topic == copy.into) ||
-          (present && !copy.ids.empty() && !std::ranges::contains(copy.ids, present->id)))
+          !may_overlap(copy.ids, selector.scope.ids))
         continue;
       const auto is_its_restore = [&](const Copy& one) {
         return one.link == link::kArchiveLink && one.topic == copy.topic && find(one.into) != found_.end();
       };
       if (copy.is_local() && std::ranges::any_of(copies_, is_its_restore)) continue;
-      const bool is_erased =
-          copy.is_local() ? find(copy.topic) != found_.end() : scope_elsewhere(copy).has_value();
+      const bool is_found_here = copy.is_local() || copy.link == link::kArchiveLink;
+      const bool is_erased = (is_found_here && find(copy.topic) != found_.end()) || scope_elsewhere(copy);
       if (!is_erased && !is_named(copy.topic))
         return fmt::format(
             "{0} has copies of these records, but also the records of {1}{2}. To erase the matching records "
@@ -175,7 +188,8 @@ Result<std::vector<ErasureSelector>> find_topics(const ClusterTopics& cluster, c
 // A promoted mirror gets no more records. But its source may be a region that has missed the erasure.
 std::vector<Source> sources_of(const ClusterTopics& cluster, const Erasure& erasure) {
   std::vector<Source> sources;
-  if (!erasure.scope.ids.empty()) return sources;
+  const control::TopicPtr present = cluster.image.find_topic(erasure.topic);
+  if (present && !erasure.scope.takes(present->id)) return sources;
   const bool is_of_letters = !erasure.scope.letters_of.empty();
   const auto mirrors = link::MirrorTopics::read(cluster.settings(), {});
   const link::MirrorTopic* mirror = mirrors->find(erasure.topic);

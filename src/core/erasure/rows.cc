@@ -73,33 +73,42 @@ class RowSearch {
   int64_t stuck_ = 0;
 };
 
-// Tells the files of the present topic by the tag in their names (archive::file_tag()).
+// Tells the files of the present topic, and of those that are no copies, by the tag in their names
+// (archive::file_tag()).
 class FileOwners {
  public:
-  explicit FileOwners(StoreVisit& visit) : visit_(visit) {}
+  explicit FileOwners(StoreVisit& visit) : visit_(visit), known_{visit.sieve.selector().topic_id} {
+    for (const archive::HourlyTopic& topic : visit.namesakes | std::views::keys)
+      if (!visit.sieve.takes_topic(topic.id)) known_.push_back(topic.id);
+  }
 
-  // Returns a zero ID for the file of an earlier topic, and null for what is no hourly file of this name.
+  // Returns a zero ID for the file of any other topic, and null for what is no hourly file of this name.
   Result<std::optional<Uuid>> owner_of(const std::string& key) {
     static const re2::RE2 kName(R"(.*/([^/]+)\.(\d{1,9})\.\d+\.\d+(?:\.([0-9a-f]{8}))?\.(?:avro|parquet))");
     std::string topic, tag;
     int32_t partition = 0;
     if (!re2::RE2::FullMatch(key, kName, &topic, &partition, &tag) || topic != visit_.topic)
       return std::nullopt;
-    const Uuid& id = visit_.sieve.selector().topic_id;
-    if (tag.empty()) return id;
-    if (!repeated_.contains(partition)) {
-      TRIBUTARY_ASSIGN(const auto last,
-                       archive::last_decision(visit_.store, {visit_.terms.cluster_id, topic, id, partition}));
-      repeated_[partition] = last ? last->repeated : 0;
+    if (tag.empty()) return known_.front();
+    for (const Uuid& id : known_) {
+      TRIBUTARY_ASSIGN(const Offset most, repeated_in(id, partition));
+      if (static_cast<uint32_t>(std::stoul(tag, nullptr, 16)) - load_be<uint32_t>(id.bytes.data()) <= most)
+        return id;
     }
-    const uint32_t repeated =
-        static_cast<uint32_t>(std::stoul(tag, nullptr, 16)) - load_be<uint32_t>(id.bytes.data());
-    return repeated <= repeated_[partition] ? id : Uuid();
+    return Uuid();
   }
 
  private:
+  Result<Offset> repeated_in(const Uuid& id, int32_t partition) {
+    if (const auto known = repeated_.find({id, partition}); known != repeated_.end()) return known->second;
+    TRIBUTARY_ASSIGN(const auto last, archive::last_decision(visit_.store, {visit_.terms.cluster_id,
+                                                                            visit_.topic, id, partition}));
+    return repeated_[{id, partition}] = last ? last->repeated : 0;
+  }
+
   StoreVisit& visit_;
-  std::map<int32_t, Offset> repeated_;
+  std::vector<Uuid> known_;
+  std::map<std::pair<Uuid, int32_t>, Offset> repeated_;
 };
 
 }  // namespace
@@ -171,7 +180,8 @@ Status visit_tables(StoreVisit& visit, ErasurePlace& place, bool& exists) {
                                                       key))));
   }
   rows.finish();
-  if (!visit.terms.erases || !table.exists() || place.found > 0) return {};
+  if (!visit.terms.erases || !table.exists() || !visit.sieve.takes_topic(table.topic_id()) || place.found > 0)
+    return {};
   return give_up_if_lasting(table.forget_history(), place);
 }
 

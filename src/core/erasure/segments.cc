@@ -176,28 +176,40 @@ class PartitionSegments {
   std::set<uint64_t> uniques_;
 };
 
+// Notes whether a topic is compacted, and from which it was restored: it can read the segments of that one.
+Status read_manifests(StoreVisit& visit, const std::vector<archive::HourlyTopic>& topics) {
+  std::map<Uuid, archive::HourlyTopic> origins;
+  for (const archive::HourlyTopic& topic : topics) {
+    TRIBUTARY_ASSIGN(const auto described,
+                     archive::read_topic(visit.store, topic.cluster_id, topic.name, topic.id));
+    const auto has = [&configs = described.manifest.configs](std::string_view name, std::string_view word) {
+      const auto found = configs.find(name);
+      return found != configs.end() && found->second.contains(word);
+    };
+    visit.sieve.notes_keys |= !visit.terms.erases && !visit.is_origin && visit.sieve.takes_topic(topic.id) &&
+                              (has("cleanup.policy", "compact") || has("tributary.table", "latest"));
+    if (const auto origin = archive::HourlyTopic::parse(described.manifest.restored_from))
+      origins.emplace(topic.id, *origin);
+  }
+  for (bool has_grown = true; std::exchange(has_grown, false);) {
+    for (const auto& [id, origin] : origins) {
+      if (!visit.sieve.takes_topic(id)) continue;
+      visit.origins.emplace(origin.cluster_id, origin.name);
+      has_grown |= visit.sieve.add_ancestor(origin.id);
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Status visit_segments(StoreVisit& visit, ErasurePlace& place) {
   TRIBUTARY_ASSIGN(const auto topics,
                    archive::list_namesakes(visit.store, visit.terms.cluster_id, visit.topic));
+  TRIBUTARY_TRY(read_manifests(visit, topics));
   Sieve::Tally tally;
   for (const archive::HourlyTopic& topic : topics) {
     TRIBUTARY_ASSIGN(auto folder, archive::read_folder(visit.store, topic));
-    TRIBUTARY_ASSIGN(const auto described,
-                     archive::read_topic(visit.store, topic.cluster_id, topic.name, topic.id));
-    const auto& configs = described.manifest.configs;
-    const auto has = [&](std::string_view name, std::string_view word) {
-      const auto found = configs.find(name);
-      return found != configs.end() && found->second.contains(word);
-    };
-    visit.sieve.notes_keys |= !visit.terms.erases && !visit.is_origin &&
-                              (has("cleanup.policy", "compact") || has("tributary.table", "latest"));
-    const reports::ErasureSelector& selector = visit.sieve.selector();
-    const bool is_spared = !selector.scope.ids.empty() && topic.id == selector.topic_id;
-    if (const auto origin = archive::HourlyTopic::parse(described.manifest.restored_from);
-        origin && !is_spared)
-      visit.origins.emplace(origin->cluster_id, origin->name);
     TRIBUTARY_TRY(load_lists(visit, topic));
     for (const int32_t partition : folder.partitions)
       TRIBUTARY_TRY(PartitionSegments(visit, topic, partition, place, tally).run());

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tributary/base/text.h"
+#include "tributary/erasure/copies.h"
 #include "tributary/formats/row_writer.h"
 #include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/inflated.h"
@@ -41,7 +42,14 @@ Sieve::Sieve(const reports::ErasureSelector& selector, link::Filter filter, Siev
     if (auto key = from_base64(one.base64)) erased_keys_[one.partition].emplace(std::move(*key), one.last);
 }
 
+bool Sieve::takes_topic(const Uuid& topic_id) const {
+  if (selector_.scope.takes(topic_id)) return true;
+  return topic_id != selector_.topic_id &&
+         (topic_id.is_zero() || !are_all_known(selector_.scope.ids) || ancestors_.contains(topic_id));
+}
+
 Offset Sieve::end_of(const Uuid& topic_id, int32_t partition) const {
+  if (!takes_topic(topic_id)) return 0;
   if (topic_id != selector_.topic_id) return INT64_MAX;
   return std::cmp_less(partition, selector_.ends.size()) ? selector_.ends[static_cast<size_t>(partition)] : 0;
 }

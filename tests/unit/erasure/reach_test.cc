@@ -63,7 +63,8 @@ TEST(Reach, AnyCopies_TakeExactlyTheTopicsThatRecordsCanHaveComeTo) {
     for (const ErasureSelector& one : cluster.find("0").value()) {
       EXPECT_THAT(one.origins, testing::IsSubsetOf(earlier));
       EXPECT_EQ(one.is_gone, !existing.contains(one.topic));
-      EXPECT_TRUE(one.scope.is_whole());
+      EXPECT_TRUE(one.scope.takes(test_id(static_cast<uint8_t>(std::stoi(one.topic) + 1))));
+      EXPECT_EQ(one.scope.takes(test_id(99)), one.topic == "0");
       earlier.insert(one.topic);
     }
     EXPECT_EQ(earlier, expected);
@@ -92,6 +93,18 @@ TEST(Reach, AggregateTopic_NeedsANameUnlessAllItsSourcesAreErased) {
   EXPECT_THAT(cluster.find("orders", {{"id", "eu.orders"}})->back().objection,
               testing::HasSubstr("us.orders"));
   EXPECT_EQ(cluster.find("orders", {{"id", "eu.orders"}, {"id", "us.orders"}})->back().objection, "");
+}
+
+TEST(Reach, MoreCopiesWithOneNameThanANoteHolds_MayAllHaveBeenCopiedOn) {
+  NotedCluster cluster;
+  Copy daily{.into = "daily", .topic = "orders"};
+  for (uint8_t id = 1; id <= kMostNotedIds; ++id) daily.ids.push_back(test_id(id));
+  cluster.note(daily);
+  cluster.note({.into = "kept", .topic = "daily", .ids = {test_id(100)}, .source_ids = {test_id(101)}});
+  EXPECT_EQ(cluster.find("orders")->back().topic, "kept");
+  daily.ids.pop_back();
+  cluster.note(daily);
+  EXPECT_EQ(cluster.find("orders")->back().topic, "daily");
 }
 
 TEST(Reach, MalformedNote_IsNotPassedOver) {

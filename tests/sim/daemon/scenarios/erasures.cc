@@ -223,6 +223,40 @@ void name_of_a_deleted_copy_is_used_again(Site& site) {
   expect_no_trace(site);
 }
 
+// The copy is the second of three topics with its name.
+void backups_of_namesakes_of_a_copy_stay(Site& site) {
+  use_hourly_files(site, "scratch");
+  site.settings["tributary.archive.topics"] = ".*";
+  site.start_alone();
+  const auto hours = [] { return keys_with({"scratch/hourly", ".avro"}).size(); };
+  const auto unrelated_objects = [] {
+    return std::ranges::count_if(bucket().objects.objects(), [](const auto& one) {
+      return as_text(one.second).contains(R"(secre\u0074)");
+    });
+  };
+  site.tool("topic create orders -p 1");
+  site.feed(fmt::format("{} {}\n", hour(0), orders(3, 4)[0])).tool(R"(produce orders -z none -f '%d %v\n')");
+  for (const size_t turn : {0, 1, 2}) {
+    site.tool("topic create scratch -p 1");
+    if (turn == 1) site.tool("replay orders --into scratch --wait");
+    if (turn != 1)
+      site.feed(fmt::format(R"({} {{"customer":"secre\u0074"}}{})", hour(0), '\n'))
+          .tool(R"(produce scratch -z none -f '%d %v\n')");
+    EVENTUALLY(hours() > turn);
+    site.tool("topic delete scratch");
+  }
+  const auto before = unrelated_objects();
+  const auto files = keys_with({"scratch/hourly", ".avro"});
+  const auto earlier = bucket().objects.objects();
+  EXPECT(before >= 2);
+  expect_state(site, erase(site), "done");
+  EXPECT(unrelated_objects() == before);
+  EXPECT(std::ranges::count_if(files, [&](const std::string& key) {
+           return bucket().objects.objects().at(key) != earlier.at(key);
+         }) == 1);
+  expect_no_trace(site, {1});
+}
+
 void write_letter(const Operator& site, const char* topic, const char* origin, const std::string& value) {
   site.feed(value + "\n").tool("produce {} -z none -H __dlq.errors.topic={}", topic, origin);
 }
@@ -288,6 +322,29 @@ void some_topics_of_another_cluster(Site& site) {
   site.expect_records("copy", orders(0, 10, false));
   EXPECT(
       says(site.attempt("erasure status {}", id), 1, {lost + "/orders/", lost + "/copy/", lost + "/left/"}));
+}
+
+void renamed_restores_from_another_cluster(Site& site) {
+  use_bucket(site, ".*");
+  site.start_alone();
+  for (const char* topic : {"orders", "bids"}) {
+    site.tool("topic create {} -p 1", topic);
+    produce_plain(site, topic, orders(0, 10));
+  }
+  site.tool("replay orders --into copy --wait");
+  os::sleep(kMinute);
+  const std::string lost = site.json("cluster info").at("cluster_id");
+  site.kill({1});
+  site[1].erase(site[1].log_dirs);
+  site.start_alone();
+  site.tool("topic create bids -p 1");
+  for (const char* topic : {"orders", "bids", "copy"})
+    site.tool("restore {0} --into old-{0} --cluster={1} --wait", topic, lost);
+  expect_state(site, erase(site), "incomplete");
+  for (const char* topic : {"old-orders", "old-copy"}) site.expect_records(topic, orders(0, 10, false));
+  // This cluster's own topic has nothing to do with the restored one.
+  expect_state(site, erase(site, "bids"), "done");
+  site.expect_records("old-bids", orders(0, 10));
 }
 
 void archive_of_a_former_cluster(Site& site) {
@@ -668,6 +725,8 @@ void decommissioned_broker_stays_in_the_proof(Site& site) {
 
 const Subject kSubject("erasures", {SCENARIO(logs_lose_only_the_customer),
                                     SCENARIO(later_records_stay),
+                                    SCENARIO(backups_of_namesakes_of_a_copy_stay),
+                                    SCENARIO(renamed_restores_from_another_cluster),
                                     SCENARIO(proof_waits_for_a_broker),
                                     SCENARIO(cancelling_deletes_the_filter),
                                     SCENARIO(archive_files_and_table),
