@@ -35,7 +35,7 @@ class Erasures final : public Workload {
   void audit() override {
     // The manual asks for this after a snapshot of a disk was put back.
     for (Customer& customer : customers_) {
-      if (customer.is_proved && day_.snapshots_put_back > customer.snapshots) customer = {customer.name};
+      if (day_.snapshots_put_back > customer.snapshots) customer = {customer.name};
       day_.eventually("stalled", [&] { return erase(customer); }, kRecovery + 2 * day_.archive_interval);
       expect_no_trace(customer);
     }

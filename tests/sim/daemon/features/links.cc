@@ -118,6 +118,12 @@ class Mirrors final : public Workload {
     Result<Contents> before = fail(Errc::kIo, "");
     day_.eventually("stalled",
                     [&] { return (before = read_topics(region, topics)) ? "" : before.error().message; });
+    // The failover may have come before the mirror got the partitions that were added last.
+    const client::Metadata promoted = day_.metadata(centre_);
+    for (const auto& [name, partitions] : *before) {
+      if (const auto* there = promoted.find(name); there && there->partitions.size() < partitions.size())
+        day_.insist(centre_, "topic add-partitions {} -p {}", name, partitions.size());
+    }
     const Json cuts = day_.insist(region, "link failback back --output json").json();
     Words readable = topics;
     for (const Json& cut : cuts) {
