@@ -18,9 +18,15 @@ namespace tributary::erasure {
 // As `letters_of` of a Copy without a topic: no share group of this cluster writes these dead letters.
 inline constexpr std::string_view kForeignLetters = "@foreign";
 
-// A note has only the last IDs. If it has so many, any deleted topic with the name may have taken part.
-inline constexpr size_t kMostNotedIds = 32;
-inline bool are_all_known(const std::vector<Uuid>& ids) { return !ids.empty() && ids.size() < kMostNotedIds; }
+// A topic has got records from a source. A zero source is an unknown one. If both are zero, they stand for
+// the earlier topics, for which a note has no room.
+struct CopiedIds {
+  Uuid into, source;
+
+  void cells(auto& f) { f.cells(into, source); }
+  bool operator==(const CopiedIds&) const = default;
+};
+inline constexpr size_t kMostNotedIds = 64;
 
 struct Copy {
   std::string into;
@@ -29,13 +35,13 @@ struct Copy {
   std::string link = {}, cluster_id = {};
   std::string letters_of = {};  // the source whose dead letters a link has written instead of into `topic`
   // Of the topics with these two names that have taken part, the last one last. Empty: not known.
-  std::vector<Uuid> ids = {}, source_ids = {};
+  std::vector<CopiedIds> ids = {};
 
   bool is_local() const { return link.empty(); }
   bool is_of_letters() const { return topic.empty() || !letters_of.empty(); }
   void fields(auto& f) {
     f("into", into, "topic", topic, "link", link, "cluster_id", cluster_id, "letters_of", letters_of);
-    f("ids", ids, "source_ids", source_ids);
+    f("ids", ids);
   }
   bool operator==(const Copy&) const = default;
 };

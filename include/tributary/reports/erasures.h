@@ -37,11 +37,13 @@ struct ErasurePlace {
 // Limits an erasure to the part of a topic that is a copy.
 struct ErasureScope {
   std::vector<std::string> letters_of = {};  // if there are any, only the dead letters of these topics count
-  std::vector<Uuid> ids = {};  // if there are any, the other topics that have or had the name are no copies
+  // If there are any, the other topics that have or had the name are no copies. Zero is any deleted one.
+  std::vector<Uuid> ids = {};
+  bool gets_records_back = false;  // from its copies, so possibly after its search
 
   bool takes(const Uuid& id) const { return ids.empty() || std::ranges::contains(ids, id); }
   bool widen(const ErasureScope& other);  // returns whether it has changed
-  void fields(auto& f) { f("letters_of", letters_of, "ids", ids); }
+  void fields(auto& f) { f("letters_of", letters_of, "ids", ids, "back", gets_records_back); }
   bool operator==(const ErasureScope&) const = default;
 };
 
@@ -137,10 +139,11 @@ struct ErasureSurvey {
   bool is_compacted = false;
   std::vector<ErasedKey> keys = {};
   std::vector<ErasureCopy> copies = {};
+  std::vector<std::string> leftovers = {};  // the deleted topics that still have folders on a disk
 
   void fields(auto& f) {
     f("places", places, "searched", searched, "found", found, "ends", ends, "compacted", is_compacted);
-    f("keys", keys, "copies", copies);
+    f("keys", keys, "copies", copies, "leftovers", leftovers);
   }
 };
 

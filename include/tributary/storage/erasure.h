@@ -12,12 +12,14 @@ struct PartitionFolder {
     kStray,    // nothing opens it
   };
   std::string path;
+  std::string topic;  // a long name is cut, unless the kind is kLog
   int32_t partition = 0;
   Kind kind = Kind::kLog;
+
+  bool may_be_of(std::string_view name) const;
 };
-// Returns all folders of a log directory that may have records of a topic with this name.
-Result<std::vector<PartitionFolder>> folders_of_topic(FileSystem& fs, const std::string& directory,
-                                                      std::string_view topic);
+// Returns all folders of a log directory that may have records.
+Result<std::vector<PartitionFolder>> partition_folders(FileSystem& fs, const std::string& directory);
 
 struct SiftedFile {
   std::string path;

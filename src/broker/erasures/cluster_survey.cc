@@ -72,6 +72,7 @@ Result<ErasureSurvey> ClusterSurvey::ask_disks(std::string_view ask, const Erasu
     all.found += one.found;
     all.is_compacted |= one.is_compacted;
     all.copies.append_range(one.copies);
+    all.leftovers.append_range(one.leftovers);
     all.ends.resize(std::max(all.ends.size(), one.ends.size()), -1);
     for (size_t i = 0; i < one.ends.size(); ++i) all.ends[i] = std::max(all.ends[i], one.ends[i]);
     TRIBUTARY_TRY(erasure::add_keys(all.keys, one.keys));

@@ -22,17 +22,8 @@ class DiskVisit {
     if ((topic_ ? topic_->id : selector_.topic_id) != selector_.topic_id)
       return fail(Errc::kBusy, "another topic has just taken the name");
     look_at_logs();
-    for (const auto& directory : manager_.directories()) {
-      const auto folders = storage::folders_of_topic(fs_, directory->path(), selector_.topic);
-      if (!folders) place_.hold(folders.error().message);
-      for (const PartitionFolder& folder : folders.value_or(std::vector<PartitionFolder>())) {
-        const Status visited = visit(folder);
-        if (visited) continue;
-        if (visited.error().code == Errc::kCancelled || visited.error().code == Errc::kTooLarge)
-          return tl::unexpected(visited.error());
-        place_.hold(visited.error().message);
-      }
-    }
+    for (const auto& directory : manager_.directories()) TRIBUTARY_TRY(visit_directory(directory->path()));
+    survey_.leftovers.assign_range(leftovers_);
     survey_.keys = sieve_.noted_keys();
     survey_.places.push_back(std::move(place_));
     return std::move(survey_);
@@ -67,6 +58,28 @@ class DiskVisit {
     survey_.is_compacted |= configs != nullptr && configs->contains("tributary.table") &&
                             configs->at("tributary.table") == "latest";
     sieve_.notes_keys = survey_.is_compacted && !erases_;
+  }
+
+  // What the search has not found must not return after a power cut, so each folder is synced after it.
+  Status visit_directory(const std::string& path) {
+    const auto folders = storage::partition_folders(fs_, path);
+    if (!folders) place_.hold(folders.error().message);
+    for (const PartitionFolder& folder : folders.value_or(std::vector<PartitionFolder>())) {
+      if (!image_->find_topic(folder.topic)) leftovers_.insert(folder.topic);
+      if (!folder.may_be_of(selector_.topic)) continue;
+      const Status visited = visit(folder);
+      if (!visited && (visited.error().code == Errc::kCancelled || visited.error().code == Errc::kTooLarge))
+        return visited;
+      if (!visited) place_.hold(visited.error().message);
+      sync(folder.path);
+    }
+    sync(path);
+    return {};
+  }
+
+  void sync(const std::string& folder) {
+    const Status synced = erases_ ? fs_.sync_directory(folder) : Status();
+    if (!synced && synced.error().code != Errc::kNotFound) place_.hold(synced.error().message);
   }
 
   // A log can be shorter than the end, and then has no use for what is being appended.
@@ -174,6 +187,7 @@ class DiskVisit {
   const control::ImagePtr image_ = service_.image();
   const control::TopicPtr topic_ = image_->find_topic(selector_.topic);
   std::map<int32_t, OpenLog> logs_;
+  std::set<std::string> leftovers_;
   ErasurePlace place_{place_of_broker(node_.node_id)};
   reports::ErasureSurvey survey_;
 };

@@ -1,6 +1,7 @@
 #include "erasures/erasure_origins.h"
 
 #include "erasures/missed_orders.h"
+#include "tributary/link/recovery_order.h"
 
 namespace tributary::broker {
 namespace {
@@ -97,6 +98,16 @@ void check_replays(const std::vector<erasure::Source>& sources,
   }
 }
 
+// The copies wait for this topic's end, so it waits only until each has been found clean once.
+void check_returns(const control::Image& image, const Erasure& erasure, std::vector<ErasurePlace>& places) {
+  if (link::is_closed(image, erasure.topic))
+    places.emplace_back("records set aside").hold("the restore of the topic has not ended");
+  for (const Erasure& other : erasure::read_erasures(image, erasure.id)) {
+    if (other.topic != erasure.topic && other.step == Erasure::kErasing && other.clean_passes == 0)
+      places.emplace_back("records from " + other.topic).hold("some may return until that topic is erased");
+  }
+}
+
 Result<std::vector<erasure::Source>> find_sources(ErasureService& service, const Erasure& erasure) {
   const control::ImagePtr image = service.image();
   TRIBUTARY_ASSIGN(const auto cluster, describe_topics(service, *image, false));
@@ -111,12 +122,15 @@ Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
                               std::map<std::string, Offset>& goals, const GoesOn& goes_on) {
   Origins origins;
   Pass pass{erasure, selector.passes};
-  bool has_awaited = !selector.origins.empty();
+  const bool has_local_origins = !selector.origins.empty() || selector.scope.gets_records_back;
+  bool has_awaited = has_local_origins;
   for (const Erasure& other : erasure::read_erasures(*service.image(), erasure.id)) {
     if (!selector.is_final && std::ranges::contains(selector.origins, other.topic) && pass.waits_for(other))
       origins.places.emplace_back("records from " + other.topic)
           .hold("more may come until that topic is erased");
   }
+  if (!selector.is_final && selector.scope.gets_records_back && origins.places.empty())
+    check_returns(*service.image(), erasure, origins.places);
   TRIBUTARY_ASSIGN(const auto sources, find_sources(service, erasure));
   for (const erasure::Source& source : sources) {
     ErasurePlace& place = origins.places.emplace_back(place_of_source(source, erasure));
@@ -134,7 +148,7 @@ Result<Origins> check_origins(ErasureService& service, const Erasure& erasure,
     if (!has_ended_there && place.state == ErasurePlace::kDone)
       check_copies(source.name.link, copies, goals, place);
   }
-  if (!selector.is_final && !selector.origins.empty() && !has_pending(origins.places))
+  if (!selector.is_final && has_local_origins && !has_pending(origins.places))
     check_replays(sources, copies, goals, origins.places);
   origins.have_passed = has_awaited && !selector.is_final && !has_pending(origins.places);
   origins.is_last_pass = pass.is_last();

@@ -32,6 +32,13 @@ std::vector<NodeId> unfenced_brokers(const control::Image& image) {
   return ids;
 }
 
+// Changes when a topic that others may wait for has come further.
+int64_t progress_of(const std::vector<Erasure>& erasures) {
+  int64_t steps = 0;
+  for (const Erasure& one : erasures) steps += one.clean_passes + (one.step != Erasure::kErasing);
+  return steps;
+}
+
 // A broker that was not done stays in the proof, even if it is decommissioned.
 void keep_unfinished_brokers(std::vector<ErasurePlace>& places, const std::vector<ErasurePlace>& earlier,
                              const control::Image& image, bool has_asked) {
@@ -124,7 +131,9 @@ void ErasureRounds::take_turn() {
   if (service_.selectors->tidy(erasures, clock.monotonic_ns())) job_.run_after(kLongestRoundPause);
   const bool coordinates = link::coordinator_of("@erasures", *image) == service_.node.node_id;
   tell_of_delays(erasures, coordinates);
-  const bool hurries = has_other_brokers_.exchange(false);
+  const int64_t progress = progress_of(erasures);
+  const bool has_progress = std::exchange(progress_, progress) != progress;
+  const bool hurries = has_other_brokers_.exchange(false) || has_progress;
   std::map<std::string, Memory> memories;
   for (Erasure& one : erasures) {
     if (one.step == Erasure::kEnded || !is_running(one)) continue;
@@ -244,10 +253,12 @@ Status ErasureRounds::extend(const control::Image& image, Erasure part, ErasureS
 // have copies that were not known at first. Returns places for those that it must not erase.
 Result<std::vector<ErasurePlace>> ErasureRounds::add_new_copies(
     const Erasure& erasure, const ErasureSelector& selector,
-    const std::vector<reports::ErasedTopic>& elsewhere, const GoesOn& goes_on) {
+    const std::vector<reports::ErasedTopic>& elsewhere, const std::vector<std::string>& leftovers,
+    const GoesOn& goes_on) {
   TRIBUTARY_TRY(service_.notes->catch_up());
   const control::ImagePtr image = service_.image();
-  TRIBUTARY_ASSIGN(const auto cluster, describe_topics(service_, *image, false));
+  TRIBUTARY_ASSIGN(auto cluster, describe_topics(service_, *image, false));
+  cluster.names.insert_range(leftovers);
   TRIBUTARY_ASSIGN(auto found, erasure::find_topics(cluster, erasure, elsewhere));
   const std::vector<Erasure> parts = erasure::read_erasures(*image, erasure.id);
   std::vector<ErasurePlace> refused;
@@ -281,7 +292,10 @@ Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<Er
     return {};
   }
   const control::TopicPtr topic = service_.image()->find_topic(erasure.topic);
-  if (topic && topic->id != selector->topic_id) TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
+  if (topic ? topic->id != selector->topic_id : selector->topic_id.is_zero()) {
+    selector->is_final &= !selector->scope.gets_records_back;
+    TRIBUTARY_TRY(search_again(erasure, *selector, goes_on));
+  }
   if (std::exchange(memory.revision, selector->revision) != selector->revision) memory.clean.clear();
   TRIBUTARY_ASSIGN(auto survey,
                    ClusterSurvey(service_, erasure, topics_of(*service_.image(), erasure.id), goes_on)
@@ -293,7 +307,8 @@ Status ErasureRounds::run_round(Erasure& erasure, Memory& memory, std::vector<Er
   TRIBUTARY_ASSIGN(const auto origins,
                    check_origins(service_, erasure, *selector, survey.copies, memory.goals, goes_on));
   places.append_range(origins.places);
-  TRIBUTARY_ASSIGN(const auto refused, add_new_copies(erasure, *selector, origins.elsewhere, goes_on));
+  TRIBUTARY_ASSIGN(const auto refused,
+                   add_new_copies(erasure, *selector, origins.elsewhere, survey.leftovers, goes_on));
   places.append_range(refused);
   if (origins.have_passed) {
     selector->is_final = origins.is_last_pass;

@@ -39,7 +39,8 @@ class ErasureRounds {
                       const GoesOn& goes_on);
   Result<std::vector<reports::ErasurePlace>> add_new_copies(
       const reports::Erasure& erasure, const reports::ErasureSelector& selector,
-      const std::vector<reports::ErasedTopic>& elsewhere, const GoesOn& goes_on);
+      const std::vector<reports::ErasedTopic>& elsewhere, const std::vector<std::string>& leftovers,
+      const GoesOn& goes_on);
   Status extend(const control::Image& image, reports::Erasure part, reports::ErasureSelector selector,
                 const GoesOn& goes_on);
   Status close(reports::Erasure& erasure);
@@ -47,6 +48,7 @@ class ErasureRounds {
 
   ErasureService& service_;
   std::atomic<bool> has_other_brokers_{false};
+  int64_t progress_ = 0;                    // of all erasures together
   std::map<std::string, Memory> memories_;  // by key; only the job uses them
   JobPool::Job job_;
 };

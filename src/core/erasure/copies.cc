@@ -25,10 +25,18 @@ auto settings_with(const control::ConfigMap& settings, std::string_view prefix) 
          std::views::take_while([prefix](const auto& one) { return one.first.starts_with(prefix); });
 }
 
-void join_ids(std::vector<Uuid>& ids, const std::vector<Uuid>& more) {
-  for (const Uuid& id : more)
-    if (!id.is_zero() && !std::ranges::contains(ids, id)) ids.push_back(id);
-  if (ids.size() > kMostNotedIds) ids.erase(ids.begin(), ids.end() - kMostNotedIds);
+// A replay no longer knows the ID of a deleted source, so an unknown one adds nothing to a known one.
+void join_ids(std::vector<CopiedIds>& ids, const std::vector<CopiedIds>& more) {
+  for (const CopiedIds& one : more) {
+    if (one.source.is_zero() ? std::ranges::contains(ids, one.into, &CopiedIds::into)
+                             : std::ranges::contains(ids, one))
+      continue;
+    std::erase(ids, CopiedIds{one.into, {}});
+    ids.push_back(one);
+  }
+  if (ids.size() <= kMostNotedIds) return;
+  ids.erase(ids.begin(), ids.end() - kMostNotedIds);
+  ids.front() = {};
 }
 
 class PresentCopies {
@@ -52,20 +60,20 @@ class PresentCopies {
     return topic ? topic->id : Uuid();
   }
 
-  // Without an ID, it is about the topic that has the name now.
-  void add(Copy copy, Uuid id = {}) {
-    if (id.is_zero()) id = id_of(copy.into);
-    if (id.is_zero()) return;
-    copy.ids = {id};
+  // Without the ID of a target, it is about the topic that has the name now.
+  void add(Copy copy, CopiedIds ids = {}) {
+    if (ids.into.is_zero()) ids.into = id_of(copy.into);
+    if (ids.into.is_zero()) return;
+    copy.ids = {ids};
     if (copy.cluster_id == cluster_.cluster_id) copy.link = copy.cluster_id = "";
     join(copies_, std::move(copy));
   }
 
-  void add_of_link(const link::LinkDefinition& link, Copy copy, const Uuid& id = {}) {
+  void add_of_link(const link::LinkDefinition& link, Copy copy, const CopiedIds& ids) {
     for (const link::FlowDefinition& flow : link.flows)
       if (!flow.dead_letter.empty())
         add({.into = flow.dead_letter, .topic = copy.into, .letters_of = copy.topic});
-    add(std::move(copy), id);
+    add(std::move(copy), ids);
   }
 
   // A copy of a dead-letter topic has its configs too.
@@ -93,9 +101,8 @@ class PresentCopies {
       if (flow.name.starts_with('@') || !patterns) continue;
       for (const std::string& topic : cluster_.names) {
         if (patterns->match(topic))
-          add_of_link(link, {.into = link::destination_of(link, flow, topic),
-                             .topic = topic,
-                             .source_ids = {flow.replay ? flow.replay->topic_id : id_of(topic)}});
+          add_of_link(link, {link::destination_of(link, flow, topic), topic},
+                      {{}, flow.replay ? flow.replay->topic_id : id_of(topic)});
       }
     }
   }
@@ -103,8 +110,8 @@ class PresentCopies {
   void add_accounts(const link::LinkDefinition& link) {
     for (const auto& [name, account] : link::LinkAccounts::read(link.name, cluster_.settings()).topics) {
       for (const link::Generation& one : account.generations)
-        add_of_link(link, {name.into, name.topic, link.name, one.cluster_id, {}, {}, {one.topic_id}},
-                    account.into_id);
+        add_of_link(link, {name.into, name.topic, link.name, one.cluster_id},
+                    {account.into_id, one.topic_id});
     }
   }
 
@@ -113,16 +120,17 @@ class PresentCopies {
     const Uuid id = mirror.describes(id_of(name)) ? id_of(name) : mirror.own_id;
     if (id.is_zero() || mirror.link.empty()) return;
     if (mirror.link != link::kArchiveLink)
-      add({name, mirror.topic, mirror.link, mirror.cluster_id, {}, {}, {mirror.topic_id}}, id);
+      add({name, mirror.topic, mirror.link, mirror.cluster_id}, {id, mirror.topic_id});
     const auto origin = archive::HourlyTopic::parse(mirror.predecessor_of(id));
     if (!origin || !mirror.restores(id)) return;
     if (origin->name != name || origin->cluster_id != cluster_.cluster_id)
-      add({name, origin->name, std::string(link::kArchiveLink), origin->cluster_id, {}, {}, {origin->id}},
-          id);
+      add({name, origin->name, std::string(link::kArchiveLink), origin->cluster_id}, {id, origin->id});
     if (origin->name != name) return;
     const std::string prefix = fmt::format("{}{}/", control::kCopiedPrefix, name);
-    for (auto at = copies_.lower_bound(prefix); at != copies_.end() && at->first.starts_with(prefix); ++at)
-      if (std::ranges::contains(at->second.ids, origin->id)) join_ids(at->second.ids, {id});
+    for (auto at = copies_.lower_bound(prefix); at != copies_.end() && at->first.starts_with(prefix); ++at) {
+      for (const CopiedIds& earlier : std::vector(at->second.ids))
+        if (earlier.into == origin->id) join_ids(at->second.ids, {{id, earlier.source}});
+    }
   }
 
   const ClusterTopics& cluster_;
@@ -132,10 +140,8 @@ class PresentCopies {
 }  // namespace
 
 void join(Copies& copies, Copy copy) {
-  const auto ids = std::exchange(copy.ids, {}), source_ids = std::exchange(copy.source_ids, {});
-  Copy& known = copies.try_emplace(key_of(copy), copy).first->second;
-  join_ids(known.ids, ids);
-  join_ids(known.source_ids, source_ids);
+  const auto ids = std::exchange(copy.ids, {});
+  join_ids(copies.try_emplace(key_of(copy), copy).first->second.ids, ids);
 }
 
 Result<Copies> read_copies(const ClusterTopics& cluster) {
@@ -169,7 +175,6 @@ Settings missing_notes(Copies copies, const std::string& archive, const control:
     // `copies` may be older than the note.
     Copy joined = noted;
     join_ids(joined.ids, copy.ids);
-    join_ids(joined.source_ids, copy.source_ids);
     if (text == nullptr || joined != noted) missing.emplace_back(key, reports::to_text(text ? joined : copy));
   }
   const std::string key = fmt::format("{}{:08x}", control::kUsedArchivePrefix, crc32c(as_bytes(archive)));

@@ -34,9 +34,21 @@ std::vector<link::AccountName> presumed_copies(const ClusterTopics& cluster, con
   return names;
 }
 
-bool may_overlap(const std::vector<Uuid>& some, const std::vector<Uuid>& others) {
-  return !are_all_known(some) || !are_all_known(others) ||
-         std::ranges::find_first_of(some, others) != some.end();
+bool may_take(const ErasureScope& scope, const Uuid& id) {
+  return id.is_zero() || scope.takes(id) || scope.takes({});
+}
+
+// Returns the IDs at one end of a copy, where the scope may take the other end.
+std::vector<Uuid> ids_across(const Copy& copy, const ErasureScope& scope, Uuid CopiedIds::* from,
+                             Uuid CopiedIds::* to) {
+  std::vector<Uuid> ids;
+  for (const CopiedIds& one : copy.ids)
+    if (may_take(scope, one.*from) && !std::ranges::contains(ids, one.*to)) ids.push_back(one.*to);
+  return ids;
+}
+
+std::vector<Uuid> source_ids(const Copy& copy, const ErasureScope& target) {
+  return ids_across(copy, target, &CopiedIds::into, &CopiedIds::source);
 }
 
 class TopicSearch {
@@ -80,7 +92,7 @@ class TopicSearch {
     return source != elsewhere_.end() ? std::optional(source->scope) : std::nullopt;
   }
 
-  // Only an earlier topic becomes an origin, so no two wait for each other.
+  // Only an earlier topic becomes an origin, so no two wait for each other's end.
   void add(const std::string& topic, const ErasureScope& scope, const std::string& origin = {}) {
     auto at = find(topic);
     if (at == found_.end()) has_grown_ = true, at = found_.insert(at, {.topic = topic, .scope = scope});
@@ -90,8 +102,10 @@ class TopicSearch {
 
   // A dead letter names its topic in every copy, also if it fails again in another topic.
   void follow(const Copy& copy, const ErasureScope& source, const std::string& origin = {}) {
-    if (!may_overlap(copy.source_ids, source.ids)) return;
-    ErasureScope scope{source.letters_of, copy.ids};
+    ErasureScope scope{source.letters_of, ids_across(copy, source, &CopiedIds::source, &CopiedIds::into)};
+    if (scope.ids.empty() && !copy.ids.empty()) return;
+    scope.gets_records_back =
+        !copy.is_of_letters() && cluster_.names.contains(origin) && find(copy.into) < find(origin);
     for (std::string& name : scope.letters_of)
       if (copy.topic.empty() && !name.starts_with(kFailedEarlier)) name.insert(0, 1, kFailedEarlier);
     if (copy.is_of_letters() && scope.letters_of.empty())
@@ -106,15 +120,16 @@ class TopicSearch {
     for (auto name = cluster_.names.upper_bound(topic);
          name != cluster_.names.end() && name->starts_with(topic); ++name)
       if (re2::RE2::FullMatch(name->substr(topic.size()), kSideEnding)) add(*name, letters, topic);
-    if (const std::string aside = link::aside_of(topic); cluster_.names.contains(aside))
+    if (const std::string aside = link::aside_of(topic); cluster_.names.contains(aside)) {
       add(aside, letters, topic);
+      add(topic, {source.scope.letters_of, source.scope.ids, true});
+    }
     for (const Copy& copy : copies_) {
       const bool takes_letters = copy.topic.empty() && copy.letters_of != kForeignLetters;
       if (copy.is_local() && (takes_letters || copy.topic == topic)) follow(copy, source.scope, topic);
       if (is_restore_of(copy, source)) follow(copy, source.scope);
-      if (!copy.is_local() && copy.into == topic && source.scope.letters_of.empty() &&
-          may_overlap(copy.ids, source.scope.ids))
-        add_copies_made_before(copy);
+      if (!copy.is_local() && copy.into == topic && source.scope.letters_of.empty())
+        add_copies_made_before(copy, source_ids(copy, source.scope));
     }
   }
 
@@ -130,14 +145,27 @@ class TopicSearch {
   }
 
   // The other cluster may have made copies that have come here too. They know the topic by its name there.
-  void add_copies_made_before(const Copy& arrival) {
+  void add_copies_made_before(const Copy& arrival, const std::vector<Uuid>& ids_there) {
+    if (ids_there.empty() && !arrival.ids.empty()) return;
     for (const Copy& copy : copies_) {
       if (!copy.is_local() && copy.cluster_id == arrival.cluster_id && letter_topics_.contains(copy.into))
         follow(copy, {.letters_of = {arrival.topic}});
       if (arrival.link == link::kArchiveLink && copy.is_local() && copy.topic == arrival.topic &&
-          !copy.source_ids.empty())
-        follow(copy, {.ids = arrival.source_ids}, arrival.into);
+          !copy.is_of_letters())
+        follow(copy, {.ids = ids_there}, arrival.into);
     }
+  }
+
+  bool has_other_source(const Copy& copy, const ErasureScope& target) const {
+    const auto is_its_restore = [&](const Copy& one) {
+      return one.link == link::kArchiveLink && one.topic == copy.topic && find(one.into) != found_.end();
+    };
+    if (copy.is_local() && std::ranges::any_of(copies_, is_its_restore)) return false;
+    const auto here = copy.is_local() || copy.link == link::kArchiveLink ? find(copy.topic) : found_.end();
+    const std::optional<ErasureScope> erased = here != found_.end() ? here->scope : scope_elsewhere(copy);
+    if (copy.ids.empty()) return !erased;
+    return std::ranges::any_of(source_ids(copy, target),
+                               [&](const Uuid& id) { return !erased || !may_take(*erased, id); });
   }
 
   // A filter cannot tell from which source a record of an aggregate topic has come.
@@ -147,19 +175,13 @@ class TopicSearch {
         (present && !selector.scope.takes(present->id)))
       return {};
     for (const Copy& copy : copies_) {
-      if (copy.into != selector.topic || copy.is_of_letters() ||
-          (copy.link == link::kArchiveLink && copy.topic == copy.into) ||
-          !may_overlap(copy.ids, selector.scope.ids))
+      if (copy.into != selector.topic || copy.is_of_letters() || is_named(copy.topic) ||
+          (copy.link == link::kArchiveLink && copy.topic == copy.into))
         continue;
-      const auto is_its_restore = [&](const Copy& one) {
-        return one.link == link::kArchiveLink && one.topic == copy.topic && find(one.into) != found_.end();
-      };
-      if (copy.is_local() && std::ranges::any_of(copies_, is_its_restore)) continue;
-      const bool is_found_here = copy.is_local() || copy.link == link::kArchiveLink;
-      const bool is_erased = (is_found_here && find(copy.topic) != found_.end()) || scope_elsewhere(copy);
-      if (!is_erased && !is_named(copy.topic))
+      if (has_other_source(copy, selector.scope))
         return fmt::format(
-            "{0} has copies of these records, but also the records of {1}{2}. To erase the matching records "
+            "{0} has copies of these records, but also those of another topic, {1}{2}. To erase the matching "
+            "records "
             "of all its sources, name {0} too",
             copy.into, copy.topic, copy.is_local() ? "" : " from link " + copy.link);
     }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "tributary/base/text.h"
-#include "tributary/erasure/copies.h"
 #include "tributary/formats/row_writer.h"
 #include "tributary/wire/batch_rewrite.h"
 #include "tributary/wire/inflated.h"
@@ -45,7 +44,7 @@ Sieve::Sieve(const reports::ErasureSelector& selector, link::Filter filter, Siev
 bool Sieve::takes_topic(const Uuid& topic_id) const {
   if (selector_.scope.takes(topic_id)) return true;
   return topic_id != selector_.topic_id &&
-         (topic_id.is_zero() || !are_all_known(selector_.scope.ids) || ancestors_.contains(topic_id));
+         (topic_id.is_zero() || selector_.scope.takes({}) || ancestors_.contains(topic_id));
 }
 
 Offset Sieve::end_of(const Uuid& topic_id, int32_t partition) const {

@@ -13,6 +13,7 @@ bool ErasureScope::widen(const ErasureScope& other) {
   };
   unite(letters_of, other.letters_of);
   unite(ids, other.ids);
+  gets_records_back |= other.gets_records_back;
   return *this != before;
 }
 

@@ -52,7 +52,7 @@ TEST(Reach, AnyCopies_TakeExactlyTheTopicsThatRecordsCanHaveComeTo) {
       const auto into = static_cast<uint8_t>(random() % kTopics);
       copy = {.into = std::to_string(into),
               .topic = std::to_string(random() % kTopics),
-              .ids = {test_id(into + 1)}};
+              .ids = {{test_id(into + 1), {}}}};
       cluster.note(copy);
     }
     for (int step = 0; step < kTopics; ++step) {
@@ -76,8 +76,8 @@ TEST(Reach, CopyInAnotherCluster_TakesOnlyTheMirrorOfThatCluster) {
   cluster.create("again", 1);
   cluster.create("eu.again", 2);
   cluster.create("us.again", 3);
-  cluster.note({"eu.again", "again", "eu", "id-eu", {}, {test_id(2)}});
-  cluster.note({"us.again", "again", "us", "id-us", {}, {test_id(3)}});
+  cluster.note({"eu.again", "again", "eu", "id-eu", {}, {{test_id(2), {}}}});
+  cluster.note({"us.again", "again", "us", "id-us", {}, {{test_id(3), {}}}});
   auto found = cluster.find("orders", {{"id-eu", "again", {.letters_of = {"orders"}}}}).value();
   std::erase_if(found, [](const ErasureSelector& one) { return one.is_gone; });
   ASSERT_EQ(found.size(), 1U);
@@ -89,7 +89,7 @@ TEST(Reach, AggregateTopic_NeedsANameUnlessAllItsSourcesAreErased) {
   NotedCluster cluster;
   cluster.create("all", 1);
   for (const char* topic : {"eu.orders", "us.orders"})
-    cluster.note({"all", topic, "centre", "id", {}, {test_id(1)}});
+    cluster.note({"all", topic, "centre", "id", {}, {{test_id(1), {}}}});
   EXPECT_THAT(cluster.find("orders", {{"id", "eu.orders"}})->back().objection,
               testing::HasSubstr("us.orders"));
   EXPECT_EQ(cluster.find("orders", {{"id", "eu.orders"}, {"id", "us.orders"}})->back().objection, "");
@@ -97,14 +97,14 @@ TEST(Reach, AggregateTopic_NeedsANameUnlessAllItsSourcesAreErased) {
 
 TEST(Reach, MoreCopiesWithOneNameThanANoteHolds_MayAllHaveBeenCopiedOn) {
   NotedCluster cluster;
-  Copy daily{.into = "daily", .topic = "orders"};
-  for (uint8_t id = 1; id <= kMostNotedIds; ++id) daily.ids.push_back(test_id(id));
-  cluster.note(daily);
-  cluster.note({.into = "kept", .topic = "daily", .ids = {test_id(100)}, .source_ids = {test_id(101)}});
-  EXPECT_EQ(cluster.find("orders")->back().topic, "kept");
-  daily.ids.pop_back();
-  cluster.note(daily);
-  EXPECT_EQ(cluster.find("orders")->back().topic, "daily");
+  cluster.note({.into = "kept", .topic = "daily", .ids = {{test_id(100), test_id(101)}}});
+  std::map<std::string, Copy> notes;
+  for (uint8_t id = 1; id <= kMostNotedIds + 1; ++id) {
+    join(notes, {.into = "daily", .topic = "orders", .ids = {{test_id(id), {}}}});
+    cluster.note(notes.begin()->second);
+    EXPECT_EQ(cluster.find("orders")->back().topic, id <= kMostNotedIds ? "daily" : "kept");
+  }
+  EXPECT_EQ(notes.begin()->second.ids.size(), kMostNotedIds);
 }
 
 TEST(Reach, MalformedNote_IsNotPassedOver) {

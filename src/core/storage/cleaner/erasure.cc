@@ -55,10 +55,13 @@ Status check_vanished(FileSystem& fs, const std::string& folder, const SiftedFil
 
 }  // namespace
 
-Result<std::vector<PartitionFolder>> folders_of_topic(FileSystem& fs, const std::string& directory,
-                                                      std::string_view topic) {
-  using Kind = PartitionFolder::Kind;
+bool PartitionFolder::may_be_of(std::string_view name) const {
   constexpr size_t kShortestCutName = 180;
+  return topic == name || (kind != Kind::kLog && topic.size() >= kShortestCutName && name.starts_with(topic));
+}
+
+Result<std::vector<PartitionFolder>> partition_folders(FileSystem& fs, const std::string& directory) {
+  using Kind = PartitionFolder::Kind;
   static const re2::RE2 kName(R"((.+)-(\d{1,9})(?:\.([^.]*)-(delete|future|stray))?)");
   TRIBUTARY_ASSIGN(const auto entries, fs.list(directory));
   std::vector<PartitionFolder> folders;
@@ -67,14 +70,12 @@ Result<std::vector<PartitionFolder>> folders_of_topic(FileSystem& fs, const std:
     int32_t partition = 0;
     if (!entry.is_directory || !re2::RE2::FullMatch(entry.name, kName, &name, &partition, &unique, &ending))
       continue;
-    const bool is_cut = !ending.empty() && name.size() >= kShortestCutName && topic.starts_with(name);
-    if (name != topic && !is_cut) continue;
     const bool is_leaving = ending == "delete" || unique.starts_with("unarchived-");
     const Kind kind = ending.empty()       ? Kind::kLog
                       : ending == "future" ? Kind::kFuture
                       : is_leaving         ? Kind::kLeaving
                                            : Kind::kStray;
-    folders.push_back({join_path(directory, entry.name), partition, kind});
+    folders.push_back({join_path(directory, entry.name), std::move(name), partition, kind});
   }
   return folders;
 }

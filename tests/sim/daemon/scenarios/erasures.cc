@@ -200,8 +200,72 @@ void target_of_a_replay(Site& site) {
   site.tool("topic delete between");
   expect_state(site, erase(site), "done");
   for (const char* topic : {"again", "last"}) site.expect_records(topic, orders(0, 50, false));
-  os::sleep(70 * kSecond);
   expect_no_trace(site);
+}
+
+// The search of the copy is held up, so the records return after the search of their topic.
+void copy_is_replayed_back_before_the_order(Site& site) {
+  use_bucket(site, "copy");
+  site.form();
+  site.tool("topic create orders -p 1");
+  produce_plain(site, "orders", orders(0, 10));
+  site.tool("replay orders --into copy --wait");
+  EVENTUALLY(!keys_with({"/copy/", ".log"}).empty());
+  overload("GET", ".log");
+  std::string id;
+  os::Thread& command = os::start_thread(os::current_process(), [&] { id = erase(site); });
+  os::sleep(kSecond / 5);
+  site.tool("replay copy --into orders --wait");
+  admit_all();
+  os::join(command);
+  expect_state(site, id, "done");
+  expect_no_trace(site);
+  EXPECT(site.read("orders").size() == 18);
+}
+
+void deleted_segment_does_not_return_after_a_power_cut(Site& site) {
+  site.settings["log.retention.check.interval.ms"] = "1000";
+  site.start_alone();
+  site.tool("topic create orders -p 1 -c retention.ms=5000 -c file.delete.delay.ms=20000");
+  produce_plain(site, "orders", orders(0, 10));
+  EVENTUALLY(std::ranges::any_of(files_with(site, 1, "secret"),
+                                 [](const std::string& path) { return path.ends_with(".deleted"); }));
+  expect_state(site, erase(site), "done");
+  site[1].cut_power();
+  expect_no_trace(site, {1});
+}
+
+void mirror_of_a_namesake_of_a_copy_stays(Site& site) {
+  Platform platform(site);
+  platform.link()["flows"][1]["topics"] = "orders|scr.*";
+  platform.link()["flows"].push_back(
+      {{"name", "all"}, {"topics", "orders|scr.*"}, {"mode", "gather"}, {"into", "all"}});
+  platform.begin();
+  const Operator eu = platform.at("eu"), centre = platform.at("central");
+  const auto wait_for_records = [&](const char* topic, size_t count) {
+    EVENTUALLY(centre.attempt("topic describe {}", topic));
+    EVENTUALLY(platform.values("central", topic).size() == count);
+  };
+  produce_plain(eu, "orders", orders(0, 10));
+  eu.tool("replay orders --into scratch --wait");
+  wait_for_records("eu.scratch", 10);
+  wait_for_records("all", 20);
+  eu.tool("topic delete scratch");
+  os::sleep(5 * kSecond);
+  centre.tool("topic delete eu.scratch");
+  eu.tool("topic create scratch -p 1");
+  const Words unrelated{R"({"customer":"secre\u0074"})"};
+  produce_plain(eu, "scratch", unrelated);
+  wait_for_records("eu.scratch", 1);
+  wait_for_records("all", 21);
+  const auto erase_in = [&](const char* topics) {
+    return platform.run("erase", fmt::format("{} {} --no-confirm --force", topics, kCustomer));
+  };
+  EXPECT(has(erase_in("orders").errors, "name all too"));
+  erase_in("orders all");
+  EXPECT(platform.values("central", "all").size() == 18);
+  EXPECT(platform.values("eu", "scratch") == unrelated);
+  EXPECT(platform.values("central", "eu.scratch") == unrelated);
 }
 
 void name_of_a_deleted_copy_is_used_again(Site& site) {
@@ -725,6 +789,9 @@ void decommissioned_broker_stays_in_the_proof(Site& site) {
 
 const Subject kSubject("erasures", {SCENARIO(logs_lose_only_the_customer),
                                     SCENARIO(later_records_stay),
+                                    SCENARIO(copy_is_replayed_back_before_the_order),
+                                    SCENARIO(deleted_segment_does_not_return_after_a_power_cut),
+                                    SCENARIO(mirror_of_a_namesake_of_a_copy_stays),
                                     SCENARIO(backups_of_namesakes_of_a_copy_stay),
                                     SCENARIO(renamed_restores_from_another_cluster),
                                     SCENARIO(proof_waits_for_a_broker),
