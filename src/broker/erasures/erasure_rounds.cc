@@ -257,7 +257,7 @@ Result<std::vector<ErasurePlace>> ErasureRounds::add_new_copies(
     const GoesOn& goes_on) {
   TRIBUTARY_TRY(service_.notes->catch_up());
   const control::ImagePtr image = service_.image();
-  TRIBUTARY_ASSIGN(auto cluster, describe_topics(service_, *image, false));
+  TRIBUTARY_ASSIGN(auto cluster, describe_topics(service_, *image, true));
   cluster.names.insert_range(leftovers);
   TRIBUTARY_ASSIGN(auto found, erasure::find_topics(cluster, erasure, elsewhere));
   const std::vector<Erasure> parts = erasure::read_erasures(*image, erasure.id);

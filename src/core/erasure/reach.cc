@@ -82,6 +82,11 @@ class TopicSearch {
     return std::ranges::find(self.found_, topic, &ErasureSelector::topic);
   }
 
+  bool spares_present(const ErasureSelector& selector) const {
+    const control::TopicPtr present = cluster_.image.find_topic(selector.topic);
+    return present && !selector.scope.takes(present->id);
+  }
+
   // Returns null unless the source of the copy is in another cluster, and is erased there.
   std::optional<ErasureScope> scope_elsewhere(const Copy& copy) const {
     if (copy.is_local() || !erasure_.follows_links) return std::nullopt;
@@ -104,8 +109,7 @@ class TopicSearch {
   void follow(const Copy& copy, const ErasureScope& source, const std::string& origin = {}) {
     ErasureScope scope{source.letters_of, ids_across(copy, source, &CopiedIds::source, &CopiedIds::into)};
     if (scope.ids.empty() && !copy.ids.empty()) return;
-    scope.gets_records_back =
-        !copy.is_of_letters() && cluster_.names.contains(origin) && find(copy.into) < find(origin);
+    scope.gets_records_back = !copy.is_of_letters() && !origin.empty() && find(copy.into) < find(origin);
     for (std::string& name : scope.letters_of)
       if (copy.topic.empty() && !name.starts_with(kFailedEarlier)) name.insert(0, 1, kFailedEarlier);
     if (copy.is_of_letters() && scope.letters_of.empty())
@@ -120,7 +124,8 @@ class TopicSearch {
     for (auto name = cluster_.names.upper_bound(topic);
          name != cluster_.names.end() && name->starts_with(topic); ++name)
       if (re2::RE2::FullMatch(name->substr(topic.size()), kSideEnding)) add(*name, letters, topic);
-    if (const std::string aside = link::aside_of(topic); cluster_.names.contains(aside)) {
+    if (const std::string aside = link::aside_of(topic);
+        cluster_.names.contains(aside) && !spares_present(source)) {
       add(aside, letters, topic);
       add(topic, {source.scope.letters_of, source.scope.ids, true});
     }
@@ -168,11 +173,11 @@ class TopicSearch {
                                [&](const Uuid& id) { return !erased || !may_take(*erased, id); });
   }
 
-  // A filter cannot tell from which source a record of an aggregate topic has come.
+  // A filter cannot tell from which source a record of an aggregate topic has come. Records that a
+  // restore has set aside belong to their topic.
   std::string objection_to(const ErasureSelector& selector) const {
-    const control::TopicPtr present = cluster_.image.find_topic(selector.topic);
-    if (is_named(selector.topic) || !selector.scope.letters_of.empty() ||
-        (present && !selector.scope.takes(present->id)))
+    if (is_named(selector.topic) || !selector.scope.letters_of.empty() || spares_present(selector) ||
+        selector.topic.starts_with(link::kAsidePrefix))
       return {};
     for (const Copy& copy : copies_) {
       if (copy.into != selector.topic || copy.is_of_letters() || is_named(copy.topic) ||

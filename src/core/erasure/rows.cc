@@ -84,10 +84,12 @@ class FileOwners {
 
   // Returns a zero ID for the file of any other topic, and null for what is no hourly file of this name.
   Result<std::optional<Uuid>> owner_of(const std::string& key) {
-    static const re2::RE2 kName(R"(.*/([^/]+)\.(\d{1,9})\.\d+\.\d+(?:\.([0-9a-f]{8}))?\.(?:avro|parquet))");
-    std::string topic, tag;
+    static const re2::RE2 kName(R"(\.(\d{1,9})\.\d+\.\d+(?:\.([0-9a-f]{8}))?\.(?:avro|parquet))");
+    const std::string name = key.substr(key.rfind('/') + 1);
+    std::string tag;
     int32_t partition = 0;
-    if (!re2::RE2::FullMatch(key, kName, &topic, &partition, &tag) || topic != visit_.topic)
+    if (!name.starts_with(visit_.topic) ||
+        !re2::RE2::FullMatch(name.substr(visit_.topic.size()), kName, &partition, &tag))
       return std::nullopt;
     if (tag.empty()) return known_.front();
     for (const Uuid& id : known_) {

@@ -107,6 +107,18 @@ TEST(Reach, MoreCopiesWithOneNameThanANoteHolds_MayAllHaveBeenCopiedOn) {
   EXPECT_EQ(notes.begin()->second.ids.size(), kMostNotedIds);
 }
 
+TEST(Reach, RecordsThatARestoreOfACopyHasSetAside_NeedNoName) {
+  NotedCluster cluster;
+  cluster.create("copy", 3);
+  cluster.create("__tributary_aside_copy", 4);
+  cluster.note({.into = "copy", .topic = "orders", .ids = {{test_id(1), {}}, {test_id(3), {}}}});
+  cluster.note({.into = "__tributary_aside_copy", .topic = "copy", .ids = {{test_id(4), test_id(2)}}});
+  const auto found = cluster.find("orders").value();
+  ASSERT_EQ(found.size(), 3U);
+  EXPECT_TRUE(found[1].scope.gets_records_back);
+  EXPECT_EQ(found[2].objection, "");
+}
+
 TEST(Reach, MalformedNote_IsNotPassedOver) {
   NotedCluster cluster;
   cluster.set("tributary.copied.again/orders///", "{");

@@ -35,8 +35,11 @@ class Erasures final : public Workload {
   void audit() override {
     // The manual asks for this after a snapshot of a disk was put back.
     for (Customer& customer : customers_) {
-      if (day_.snapshots_put_back > customer.snapshots) customer = {customer.name};
-      day_.eventually("stalled", [&] { return erase(customer); }, kRecovery + 2 * day_.archive_interval);
+      const auto finish = [&] {
+        day_.eventually("stalled", [&] { return erase(customer); }, kRecovery + 2 * day_.archive_interval);
+      };
+      finish();
+      if (day_.snapshots_put_back > customer.snapshots) customer = {customer.name}, finish();
       expect_no_trace(customer);
     }
     day_.eventually(
